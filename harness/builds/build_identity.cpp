@@ -4,7 +4,7 @@
 #include <set>
 
 #include "harness/builds/data_files.h"
-#include "harness/builds/line_tables_note.h"
+#include "harness/layouts/added_flags.h"
 #include "harness/layouts/link_recorder.h"
 #include "harness/process/language.h"
 #include "harness/process/starting/started_program.h"
@@ -25,17 +25,21 @@ std::vector<const BuildExtension*> build_extensions(const Config& config) {
   return found;
 }
 
-std::string settings_text(const std::map<std::string, std::string>& variables, const Repository& repository) {
-  std::string text;
-  for (const auto& [name, value] : variables) text.append(name).append("=").append(value).append("\n");
-  return text + repository.conversions();
+std::string flags_for(Layout layout, const Config& config) {
+  return layout == Layout::shuffled ? added_flags(config) : "";
+}
+
+std::string variant_of(Layout layout, const Repository& repository) {
+  std::string text = layout == Layout::shuffled ? "with compiler wrappers\n" : "";
+  for (const auto& [name, value] : build_variables()) text.append(name).append("=").append(value).append("\n");
+  return hash_text(text + repository.conversions());
 }
 
 std::string build_identity(const Repository& repository, const BuildOrder& order) {
   const Config& config = order.config;
   const BuildRecipe& recipe = config.build;
   std::string identity = order.checkout.tree + toolchain() + versions_for(recipe.commands) + repository.inside() +
-                         settings_text(build_variables(order.layout), repository) + data_identity(order.data);
+                         variant_of(order.layout, repository) + order.named_variables + data_identity(order.data);
   for (const std::string& part : recipe.commands) identity += "\n" + part;
   for (const std::string& part : recipe.artefacts) identity += "\n" + part;
   identity += empty_submodules(order.checkout.submodules);
@@ -47,17 +51,13 @@ std::string build_identity(const Repository& repository, const BuildOrder& order
     for (const SuiteSpec& suite : config.suites) programs.insert(program_path(suite.command));
     for (const std::string& program : programs) identity += "\n" + program;
   }
-  // Builds that an older version kept have only one layout.
-  if (watches_links(order.layout, recipe)) identity += watched_links;
-  identity += line_tables_note(config);
+  identity += flags_for(order.layout, config);
   for (const BuildExtension* extension : build_extensions(config)) identity += extension->added_code();
   return identity;
 }
 
-// Build systems remember flags: each set of them has a checkout of its own, so that a cached build folder stays true.
 std::string source_folder_of(const Repository& repository, const BuildOrder& order) {
-  const std::string settings = settings_text(build_variables(order.layout), repository);
-  return repository.source_folder(order.has_own_folder ? order.key : hash_text(settings));
+  return repository.source_folder(order.has_own_folder ? order.key : variant_of(order.layout, repository));
 }
 
 }  // namespace harness

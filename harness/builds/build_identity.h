@@ -1,7 +1,6 @@
 // Describes what a build depends on, for the keys of the cache and of the folders in which commits are built.
 #pragma once
 
-#include <map>
 #include <string>
 #include <vector>
 
@@ -10,12 +9,13 @@
 
 namespace harness {
 
-// This is part of a build's key: an older swarmperf used other flags, and neither make nor cargo would notice that.
-inline constexpr const char* watched_links = "links are watched, and scripts add our flags, also for Rust and Go";
 bool watches_links(Layout layout, const BuildRecipe& recipe);
 
 std::vector<const BuildExtension*> build_extensions(const Config& config);
-std::string settings_text(const std::map<std::string, std::string>& variables, const Repository& repository);
+// Returns the flags that the compiler wrappers add, or "".
+std::string flags_for(Layout layout, const Config& config);
+// Build systems remember their settings, so each set of them has a checkout of its own. This returns its name.
+std::string variant_of(Layout layout, const Repository& repository);
 
 // Returns a text with everything that the result is known to depend on, except the history (git_watch.h).
 std::string build_identity(const Repository& repository, const BuildOrder& order);

@@ -23,9 +23,10 @@
 #include "harness/builds/data_files.h"
 #include "harness/builds/differing_code.h"
 #include "harness/builds/first_build.h"
+#include "harness/builds/flags_note.h"
 #include "harness/builds/git_watch.h"
 #include "harness/builds/libtool.h"
-#include "harness/builds/line_tables_note.h"
+#include "harness/builds/named_variables.h"
 #include "harness/builds/npm_install.h"
 #include "harness/builds/pip_cache.h"
 #include "harness/builds/relocatable_environments.h"
@@ -37,8 +38,8 @@
 #include "harness/git/commit_names.h"
 #include "harness/git/file_kinds.h"
 #include "harness/git/unfetched_submodules.h"
+#include "harness/layouts/compiler_wrappers.h"
 #include "harness/layouts/layouts.h"
-#include "harness/layouts/line_tables.h"
 #include "harness/layouts/link_recorder.h"
 #include "harness/layouts/linked_code.h"
 #include "harness/process/errors/build_errors.h"
@@ -74,15 +75,23 @@ struct Job {
   Repository& repository;
   const Checkout& checkout;
   const Config& config;
-  const std::map<std::string, std::string> variables;
+  const Layout layout;
   const std::string variant;
   const Place source;
   std::function<void(const std::string&)> say = {};
-  std::optional<LinkRecorder> links = {};  // once the build begins, where watches_links()
-  Manifest previous = {};                  // lists the source folder after the last build, if that one succeeded
-  std::string go_macro = {};               // It's known once the commit is checked out.
-  Manifest data = {};                      // from find_data()
+  std::optional<CompilerWrappers> wrappers = {};
+  std::optional<LinkRecorder> links = {};
+  Manifest previous = {};     // lists the source folder after the last build, if that one succeeded
+  std::string go_macro = {};  // It's known once the commit is checked out.
+  Manifest data = {};         // from find_data()
   bool may_reuse_outputs = true;
+
+  // The caller has to hold the repository's lock, because another build may be calling these scripts.
+  void write_scripts() {
+    if (layout == Layout::shuffled && !config.build.commands.empty())
+      wrappers.emplace(source.root, flags_for(layout, config));
+    if (watches_links(layout, config.build)) links.emplace(source.root, config.build.commands);
+  }
 
   void check_out(bool afresh) const {
     if (afresh) {
@@ -116,9 +125,7 @@ struct Job {
 
   // The variables for this command, with the clock for a shared core, which is built into Go programs.
   std::map<std::string, std::string> all_variables(const std::string& command = "") const {
-    std::map<std::string, std::string> all = variables;
-    align_unless_relinked(all, config);
-    if (may_measure_file_sizes(config) || builds_webassembly(command)) remove_line_tables(all);
+    std::map<std::string, std::string> all = build_variables();
     for (const BuildExtension* extension : build_extensions(config)) extension->add_variables(source.folder, all);
     if (!go_macro.empty()) {
       const auto append = [&](const char* name, const std::string& flag) {
@@ -128,6 +135,7 @@ struct Job {
       append("CGO_CPPFLAGS", "-D" + go_macro);
       append("GOFLAGS", "-asmflags=./...=-D=" + go_macro);
     }
+    if (wrappers) wrappers->add_to(all, command);
     if (links) links->add_to(all, command);
     if (!command.empty()) all.merge(prepare_pip_cache(source.root.parent_path().parent_path() / "pip"));
     return all;
@@ -315,21 +323,21 @@ struct Job {
   std::string hash_of_rules(const std::set<std::string>& tracked, const std::vector<fs::path>& committed) const {
     std::string commands;
     for (const std::string& command : config.build.commands) commands += command + '\n';
-    return hash_text((links ? watched_links : "") + toolchain() + commands +
+    return hash_text(toolchain() + commands + hash_of_named_variables(repository, checkout, config.build.commands) +
                      hash_make_rules({}, committed, source.root) + targets_of_links(tracked) + data_identity(data));
   }
 
   // A version with a folder of its own starts with the crates that were compiled in the common one. Returns whether
   // it got any.
   bool take_compiled_crates(const std::string& rules) const {
-    const fs::path common = repository.source_folder(hash_text(settings_text(variables, repository)));
+    const fs::path common = repository.source_folder(variant_of(layout, repository));
     if (common == source.root || whole_file(rules_file(common)) != rules) return false;
     return copy_cargo_folders(common, read_manifest(common).value_or(Manifest()), source.root);
   }
 
   void build() {
     const std::set<std::string> tracked = repository.files_of(checkout);
-    const std::string note = rules_file(source.root);
+    const std::string note = rules_file(source.root), flags = flags_for(layout, config);
     const std::vector<std::string>& commands = config.build.commands;
     bool is_new = may_reuse_outputs && !fs::exists(source.root);
     // If files of an earlier ref are in the way, the build starts again from nothing.
@@ -339,7 +347,7 @@ struct Job {
       std::vector<fs::path> committed;
       if (!commands.empty()) committed = committed_programs(tracked, wanted(), source);
       const std::string rules = hash_of_rules(tracked, committed);
-      if (!afresh && (whole_file(note) != rules || has_other_line_tables(source.root, previous, config))) continue;
+      if (!afresh && (whole_file(note) != rules || has_other_flags(source.root, previous, flags))) continue;
       if (!afresh) remove_stale_outputs();
       if (std::exchange(is_new, false) && take_compiled_crates(rules)) {
         remove_earlier();
@@ -348,7 +356,7 @@ struct Job {
       }
       go_macro = macro_for_go();
       std::ofstream(note) << rules;
-      write_line_tables_note(source.root, config);
+      write_flags_note(source.root, flags);
       const auto [problem, unbuilt] = make(outdate(committed));
       if (problem.empty()) break;
       if (!afresh) continue;
@@ -455,12 +463,12 @@ std::vector<fs::path> cargo_programs(const fs::path& root, const Manifest& manif
   return programs;
 }
 
-// The caller has to hold the repository's lock, because another build may be calling the scripts that this overwrites.
+// The caller has to hold the repository's lock.
 Job begin_job(Repository& repository, const BuildOrder& order, const std::function<void(const std::string&)>& say) {
   const Place source = place_in(source_folder_of(repository, order), repository);
-  Job job{repository, order.checkout, order.config, build_variables(order.layout), source.root.filename(), source, say};
+  Job job{repository, order.checkout, order.config, order.layout, source.root.filename(), source, say};
   job.data = order.data;
-  if (watches_links(order.layout, job.config.build)) job.links.emplace(source.root, job.config.build.commands);
+  job.write_scripts();
   job.previous = read_manifest(source.root).value_or(Manifest());
   fs::remove(manifest_file(source.root));  // It's untrue as soon as the build begins.
   return job;
@@ -481,6 +489,7 @@ class WorkTreeBuild final : public FirstBuild {
 
   bool run(const std::vector<std::string>& commands) override {
     const Job job = job_for(commands);
+    write_flags_note(source_.root, flags_for(Layout::shuffled, config_));
     const bool has_built = job.run_commands().text.empty();
     has_failed_ = has_failed_ || !has_built;
     if (!has_built) return false;
@@ -501,15 +510,14 @@ class WorkTreeBuild final : public FirstBuild {
  private:
   Job job_for(const std::vector<std::string>& commands) {
     config_.build.commands = commands;
-    Job job{repository_, checkout_, config_, variables_, variant_, source_, [](const std::string&) {}};
-    if (watches_links(Layout::shuffled, config_.build)) job.links.emplace(source_.root, commands);
+    Job job{repository_, checkout_, config_, Layout::shuffled, variant_, source_, [](const std::string&) {}};
+    job.write_scripts();
     return job;
   }
 
   Repository repository_;
   const FileLock lock_;
-  const std::map<std::string, std::string> variables_ = build_variables(Layout::shuffled);
-  const std::string variant_ = hash_text(settings_text(variables_, repository_));
+  const std::string variant_ = variant_of(Layout::shuffled, repository_);
   const Place source_ = place_in(repository_.source_folder(variant_), repository_);
   Checkout checkout_;
   Config config_;

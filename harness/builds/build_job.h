@@ -23,6 +23,7 @@ struct BuildOrder {
   Manifest data;        // from find_data()
   bool has_own_folder;  // No other version is built in the same folder.
   std::string key = {};
+  std::string named_variables = {};  // from hash_of_named_variables()
 };
 
 // Replaces the kept version with the order's key, which the caller has to claim first. Throws like build_ref().

@@ -14,6 +14,7 @@
 #include "harness/builds/data_files.h"
 #include "harness/builds/git_watch.h"
 #include "harness/builds/kept_build.h"
+#include "harness/builds/named_variables.h"
 #include "harness/builds/sealed_tree.h"
 #include "harness/git/artefacts.h"
 #include "harness/git/commit_names.h"
@@ -82,6 +83,7 @@ BuildOrder build_order(Repository& repository, const Checkout& checkout, const C
   // The next comparison takes this build from the cache, and may measure what this one leaves out.
   order.config.suites.insert(order.config.suites.end(), config.only_built.begin(), config.only_built.end());
   in_cache(repository, checkout, [&] { order.data = find_data(config.build.data, repository, checkout); });
+  order.named_variables = hash_of_named_variables(repository, checkout, config.build.commands);
   return order;
 }
 
@@ -129,7 +131,6 @@ Built build_ref(Repository& repository, const Checkout& checkout, const Config& 
                 const std::function<void(const std::string&)>& say) {
   const BuildRecipe& recipe = config.build;
   refuse_work_tree(config.suites, repository.root());
-  const std::map<std::string, std::string> variables = build_variables(layout);
   BuildOrder order = build_order(repository, checkout, config, layout);
   in_cache(repository, checkout, [&] { order.key = claim_key(repository, order); });
 
@@ -139,7 +140,7 @@ Built build_ref(Repository& repository, const Checkout& checkout, const Config& 
   built.build.commit = checkout.commit;
   built.build.commit_time_s = checkout.commit_time_s;
   built.build.dirty = checkout.dirty;
-  nlohmann::json details = {{"tree", checkout.tree}, {"commands", recipe.commands}, {"flags", variables}};
+  nlohmann::json details = {{"tree", checkout.tree}, {"commands", recipe.commands}, {"flags", build_variables()}};
   if (checkout.label == "work tree") {
     if (const std::string branch = branch_here(repository.root()); !branch.empty()) details["branch"] = branch;
   }

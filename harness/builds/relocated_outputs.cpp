@@ -11,6 +11,7 @@
 
 #include "harness/binary/debug_sections.h"
 #include "harness/builds/committed_programs.h"
+#include "harness/layouts/compiler_wrappers.h"
 #include "harness/support/whole_file.h"
 
 namespace harness {
@@ -98,6 +99,7 @@ std::optional<std::string> with_moved_root(std::string bytes, const fs::path& fr
   std::string new_root = to;
   const bool is_text = bytes.find('\0') == std::string::npos, is_elf = bytes.starts_with("\177ELF");
   const bool fits = is_text || new_root.size() <= old_root.size();
+  if (is_text) bytes = without_wrappers(std::move(bytes), from);
   if (!is_text) new_root.resize(old_root.size(), '/');
   // A path that stays in the debug information can't make the program use the old folder.
   const auto debug_ranges = debug_sections(bytes);

@@ -5,7 +5,6 @@
 #include <regex>
 #include <string_view>
 
-#include "harness/layouts/layout_flags.h"
 #include "harness/process/starting/shell.h"
 
 extern char** environ;
@@ -48,7 +47,7 @@ constexpr std::string_view of_profile = "CARGO_PROFILE_";  // one for each setti
 
 }  // namespace
 
-std::map<std::string, std::string> build_variables(Layout layout) {
+std::map<std::string, std::string> build_variables() {
   std::map<std::string, std::string> variables;
   for (const char* name : deciding) {
     if (const char* value = std::getenv(name); value && *value) variables[name] = value;
@@ -57,13 +56,6 @@ std::map<std::string, std::string> build_variables(Layout layout) {
     const std::string_view text = *entry;
     const std::size_t end = text.find('=');
     if (text.starts_with(of_profile)) variables.emplace(text.substr(0, end), text.substr(end + 1));
-  }
-  if (layout == Layout::as_built) return variables;
-  static const bool has_lld = shell("command -v ld.lld").exit == 0;
-  for (const char* name : {"CFLAGS", "CXXFLAGS"}) {
-    std::string& flags = variables[name];
-    flags += (flags.empty() ? "" : " ") + std::string(has_lld ? section_flags : fixed_alignment_flags);
-    flags.insert(0, line_tables_flag);
   }
   return variables;
 }

@@ -12,12 +12,8 @@ namespace harness {
 // flags and order.
 enum class Layout { shuffled, as_built };
 
-// These flags make a program that has only one layout steadier. layouts/layout_flags.h has those that
-// Layout::shuffled adds.
-inline constexpr const char* alignment_flags = "-falign-functions=64 -ffunction-sections -fdata-sections";
-
-// Those of the variables that are set, with the flags that the layout adds.
-std::map<std::string, std::string> build_variables(Layout layout);
+// Those of the variables that are set.
+std::map<std::string, std::string> build_variables();
 
 // Changes with the versions of compilers and installed packages.
 const std::string& toolchain();

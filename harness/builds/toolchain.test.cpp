@@ -11,9 +11,9 @@ namespace {
 TEST(Toolchain, IncludesVariablesThatAffectTheBuild) {
   for (const char* name : {"CPLUS_INCLUDE_PATH", "GOAMD64", "CARGO_PROFILE_BENCH_LTO"}) {
     setenv(name, "a=b", 1);
-    EXPECT_EQ(build_variables(Layout::as_built)[name], "a=b") << name;
+    EXPECT_EQ(build_variables()[name], "a=b") << name;
     unsetenv(name);
-    EXPECT_FALSE(build_variables(Layout::as_built).contains(name)) << name;
+    EXPECT_FALSE(build_variables().contains(name)) << name;
   }
 }
 

@@ -278,7 +278,7 @@ def test_the_commit_that_brought_instructions_is_found(project):
 def test_refs_that_are_only_counted_are_built_as_the_project_builds_them(project):
     commits = counted_history(project, [SPIN.format(times=1000)] * 2)
     toml = (project.folder / "bench.toml").read_text()
-    (project.folder / "bench.toml").write_text(toml.replace('-o suite"]', "-o suite; echo $CXXFLAGS > flags\"]").replace('["suite"]', '["suite", "flags"]'))
+    (project.folder / "bench.toml").write_text(toml.replace('-o suite"]', "-o suite; c++ -### -c -x c++ /dev/null 2> flags\"]").replace('["suite"]', '["suite", "flags"]'))
     commits.append(project.commit("notes its flags"))
 
     def flags_of(*more):

@@ -1,21 +1,15 @@
 #include "harness/layouts/link_recorder.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
-#include <fstream>
+#include <cstdlib>
 #include <regex>
 #include <set>
-#include <sstream>
+#include <string_view>
 
-#include "harness/config/config.h"
-#include "harness/layouts/layout_flags.h"
+#include "harness/layouts/compiler_wrappers.h"
 #include "harness/layouts/layouts.h"
 #include "harness/layouts/linked_code.h"
-#include "harness/layouts/pack_link.h"
-#include "harness/process/language.h"
 #include "harness/process/starting/shell.h"
-#include "harness/process/starting/started_program.h"
 
 namespace harness {
 namespace {
@@ -76,33 +70,6 @@ esac
 exec "$@"
 )";
 
-// make calls compilers by name, and so does rustc when it links, so these wrappers come first in PATH. They ignore
-// programs that are only part of the build: the tests of configure scripts, and Rust's build scripts and macros.
-constexpr const char* compiler_script = R"(here=${0%/*} name=${0##*/}
-PATH=:$PATH  # in which Rust's compiler puts folders of its own before this one
-PATH=${PATH%%":$here:"*}:${PATH#*":$here:"}
-PATH=${PATH#:}
-case " $* " in *" -DPIC "*) set -- -falign-functions=64 "$@" ;; esac  # libtool's libraries get no layouts
-set -- $SWARMPERF_CFLAGS "$@"
-"$name" "$@" || exit
-output=a.out previous=
-for argument; do
-  [ "$previous" = -o ] && output=$argument
-  case $argument in -c | -E | -S | -M | -MM | -r | --version | -v | -print* | -dump*) exit 0 ;; esac
-  previous=$argument
-done
-case $output in */deps/*.so | *.o | *conftest* | *build_script* | /dev/null) exit 0 ;; esac
-[ -f "$output" ] && command -v ld.lld > /dev/null || exit 0
-inputs=${here%/*}/programs/$$
-if pack_link "$inputs" "$name" "$@" > /dev/null 2>&1; then
-  sum=$(sha256sum < "$output")
-  mv "$inputs" "${here%/*}/programs/${sum%% *}"
-else
-  rm -f "$inputs"
-fi
-exit 0
-)";
-
 // Cargo calls Rust's compiler through this script, and then through the user's own wrapper, such as sccache. RUSTFLAGS
 // isn't used because it would replace the flags in a project's .cargo/config.toml. Only the project's own crates get
 // line tables, unless they already have debug information, are stripped, or are only used during the build. Cargo
@@ -120,40 +87,13 @@ esac
 exec ${SWARMPERF_RUSTC_WRAPPER:+"$SWARMPERF_RUSTC_WRAPPER"} "$@"
 )";
 
-void write_script(const fs::path& file, const std::string& text) {
-  fs::create_directories(file.parent_path());
-  std::ofstream(file) << text;
-  fs::permissions(file, fs::perms::owner_all);
-}
-
-std::string search_path() {
-  const char* const path = std::getenv("PATH");
-  return path == nullptr ? "/usr/local/bin:/usr/bin:/bin" : path;
-}
-
-// Finds the compilers in PATH, including names such as gcc-12 or aarch64-linux-gnu-g++. A configure script uses the
-// first compiler that it finds, so a wrapper for a missing compiler would mislead it.
-std::set<std::string> installed_compilers() {
-  static const std::regex compiler_name(R"((.+-)?(cc|c\+\+|gcc|g\+\+|clang|clang\+\+)(-[\d.]+)?)");
-  std::set<std::string> compilers;
-  std::istringstream folders(search_path());
-  for (std::string folder; std::getline(folders, folder, ':');) {
-    std::error_code ignored;
-    for (const fs::directory_entry& entry : fs::directory_iterator(folder, ignored)) {
-      const std::string name = entry.path().filename();
-      if (std::regex_match(name, compiler_name)) compilers.insert(name);
-    }
-  }
-  return compilers;
-}
-
 bool calls_program(const std::string& command, const char* name) {
   return std::regex_search(command, std::regex(std::string(R"((^|[^-\w./]))") + name + R"((?![-\w./=]))"));
 }
 
 bool calls_go(const std::string& command) { return calls_program(command, "go"); }
 
-// CMake and Meson would cache the paths of our wrappers. They use Ninja, and add their own flags to CFLAGS.
+// These use Ninja, which reports its link commands, and they link many programs only to test the compiler.
 bool calls_cmake_or_meson(const std::string& command) {
   return calls_program(command, "cmake") || calls_program(command, "meson");
 }
@@ -169,34 +109,17 @@ std::string link_inputs_id(const std::string& program, Linker linker) {
   return output.substr(0, output.find(is_go ? '/' : ' '));
 }
 
-// Whether layouts.h can determine the build's link commands. A CMake preset usually chooses Ninja.
-bool exposes_link_commands(const std::vector<std::string>& commands, const std::string& cmake_generator) {
-  static const std::regex uses_ninja(R"(\b([Nn]inja|meson|preset)\b|-GNinja)");
-  return std::ranges::any_of(commands, [&](const std::string& command) {
-    return calls_compilers(command) || std::regex_search(command, uses_ninja) ||
-           (calls_program(command, "cmake") && cmake_generator.starts_with("Ninja"));
-  });
-}
-
-// Whether the suite starts an interpreter or a script, neither of which has layouts.
-bool starts_interpreter(const SuiteSpec& suite) {
-  static const std::regex script(R"([^/]*|/.*|.*\.(sh|py|m?js))");
-  return !language_of(suite.kind).is_linked || std::regex_match(program_path(suite.command), script);
-}
-
 }  // namespace
 
-void align_unless_relinked(std::map<std::string, std::string>& variables, const Config& config) {
-  const auto generator = variables.find("CMAKE_GENERATOR");
-  // `init` builds before it knows the suites.
-  const bool starts_programs = config.suites.empty() || !std::ranges::all_of(config.suites, starts_interpreter);
-  if (starts_programs &&
-      exposes_link_commands(config.build.commands, generator == variables.end() ? "" : generator->second))
-    return;
-  for (auto& [name, flags] : variables) {
-    if ((name == "CFLAGS" || name == "CXXFLAGS") && flags.ends_with(section_flags))
-      flags.replace(flags.rfind(section_flags), std::string::npos, fixed_alignment_flags);
-  }
+// A CMake preset usually chooses Ninja.
+bool exposes_link_commands(const std::vector<std::string>& commands) {
+  static const std::regex uses_ninja(R"(\b([Nn]inja|meson|preset)\b|-GNinja)");
+  const char* const generator = std::getenv("CMAKE_GENERATOR");
+  const bool is_ninja_default = generator != nullptr && std::string_view(generator).starts_with("Ninja");
+  return std::ranges::any_of(commands, [&](const std::string& command) {
+    return calls_compilers(command) || std::regex_search(command, uses_ninja) ||
+           (calls_program(command, "cmake") && is_ninja_default);
+  });
 }
 
 bool LinkRecorder::serves(const std::vector<std::string>& commands) {
@@ -211,11 +134,7 @@ LinkRecorder::LinkRecorder(const fs::path& source, const std::vector<std::string
   has_compilers_ = std::ranges::any_of(commands, calls_compilers);
   if (has_go_ || has_compilers_) fs::create_directories(folder_ / "programs");
   if (has_go_) write_script(folder_ / "go", go_script);
-  if (!has_compilers_) return;
-  write_script(folder_ / "rustc", rust_script);
-  fs::remove_all(folder_ / "bin");
-  const std::string script = fmt::format("#!/bin/sh{}{}", pack_link_function, compiler_script);
-  for (const std::string& name : installed_compilers()) write_script(folder_ / "bin" / name, script);
+  if (has_compilers_) write_script(folder_ / "rustc", rust_script);
 }
 
 void LinkRecorder::add_to(std::map<std::string, std::string>& variables, const std::string& command) const {
@@ -225,14 +144,10 @@ void LinkRecorder::add_to(std::map<std::string, std::string>& variables, const s
       flags += (flags.empty() ? "" : " ") + std::string("-toolexec=") + (folder_ / "go").string();
   }
   if (!has_compilers_ || calls_cmake_or_meson(command)) return;
-  variables["PATH"] = (folder_ / "bin").string() + ":" + search_path();
-  const std::string& flags = variables["CFLAGS"];
-  variables["SWARMPERF_CFLAGS"] = std::string(flags.starts_with(line_tables_flag) ? line_tables_flag : "") +
-                                  (flags.ends_with(fixed_alignment_flags) ? fixed_alignment_flags : section_flags);
+  variables[link_inputs_variable] = folder_ / "programs";
   if (const char* const user_wrapper = std::getenv("RUSTC_WRAPPER"))
     variables["SWARMPERF_RUSTC_WRAPPER"] = user_wrapper;
   variables["RUSTC_WRAPPER"] = folder_ / "rustc";
-  for (const char* name : {"CFLAGS", "CXXFLAGS"}) variables.erase(name);
 }
 
 bool LinkRecorder::keep(const std::string& program, const std::string& kept) const {

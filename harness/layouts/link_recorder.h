@@ -1,9 +1,7 @@
 // Records the inputs of each link, so that layouts.h can relink a program with its functions in another order. Ninja
 // reports its link commands, but make, cargo and the go tool don't, and some delete the linker's inputs. These tools
-// are therefore made to call the linker through wrapper scripts that save those inputs.
-//
-// The compiler wrappers also add the flags of layout_flags.h, because many Makefiles and configure scripts have a
-// default such as -O2 that only applies if CFLAGS isn't set.
+// are therefore made to call the linker through scripts that save those inputs. For make and cargo, those are the
+// scripts of compiler_wrappers.h.
 #pragma once
 
 #include <filesystem>
@@ -13,23 +11,19 @@
 
 namespace harness {
 
-struct Config;
-
-// Replaces section_flags in these variables with fixed_alignment_flags, unless the build's code will get layouts. Code
-// gets no layouts if an interpreter loads it, or if its link commands can't be recorded.
-void align_unless_relinked(std::map<std::string, std::string>& variables, const Config& config);
+// Whether layouts.h can find the link commands of a build, so that its programs can be relinked.
+bool exposes_link_commands(const std::vector<std::string>& commands);
 
 class LinkRecorder {
  public:
-  // Whether a build with these commands needs the wrappers.
+  // Whether a build with these commands needs a recorder.
   static bool serves(const std::vector<std::string>& commands);
 
   // Prepares for a build with these commands in the checkout `source`. The link inputs are stored next to the checkout,
   // because cargo doesn't relink programs that are up to date.
   LinkRecorder(const std::filesystem::path& source, const std::vector<std::string>& commands);
 
-  // Changes a command's environment so that it calls the wrappers, and sees the user's own CFLAGS and CXXFLAGS.
-  // Commands that start CMake or Meson are left alone.
+  // Changes a command's environment so that its links are recorded. Commands that start CMake or Meson are left alone.
   void add_to(std::map<std::string, std::string>& variables, const std::string& command = "") const;
 
   // Saves the inputs for relinking `program` next to `kept`, the program's eventual path. Returns false if none were

@@ -4,7 +4,8 @@
 
 #include "harness/config/config.h"
 #include "harness/git/testing.h"
-#include "harness/layouts/layout_flags.h"
+#include "harness/layouts/added_flags.h"
+#include "harness/layouts/compiler_wrappers.h"
 #include "harness/layouts/layouts.h"
 #include "harness/support/whole_file.h"
 
@@ -19,6 +20,7 @@ std::vector<std::string> outputs_of_layouts(const Project& project, const std::s
                                             const std::string& program) {
   const LinkRecorder recorder(project.root(), {command});
   std::map<std::string, std::string> variables = {{"GOFLAGS", "-mod=mod"}, {"GOTOOLCHAIN", "local"}};
+  CompilerWrappers(project.root(), section_flags).add_to(variables, command);
   recorder.add_to(variables);
   const ShellResult built = shell(command, project.root(), variables);
   EXPECT_EQ(built.exit, 0) << built.errors;
@@ -116,14 +118,13 @@ TEST(LinkRecorder, RelinksSharedLibrariesBuiltByMake) {
 }
 
 TEST(LinkRecorder, AlignsCodeThatGetsNoLayouts) {
+  if (shell("command -v ld.lld").exit != 0) GTEST_SKIP() << "lld is not installed";
   const auto is_aligned = [](const std::string& build, const std::string& program, SuiteKind kind) {
     Config config;
     config.build.commands = {build};
     config.suites.emplace_back().command = {program};
     config.suites[0].kind = kind;
-    std::map<std::string, std::string> variables = {{"CFLAGS", std::string("-g ") + section_flags}};
-    align_unless_relinked(variables, config);
-    return variables["CFLAGS"] == std::string("-g ") + fixed_alignment_flags;
+    return added_flags(config).ends_with(fixed_alignment_flag);
   };
   EXPECT_FALSE(is_aligned("cmake -B build -GNinja", "build/bench", SuiteKind::benchmark));
   EXPECT_FALSE(is_aligned("make bench", "./bench", SuiteKind::catch2));
@@ -151,7 +152,7 @@ TEST(LinkRecorder, WritesNoWrapperForAMissingCompiler) {
   project.write("programs/g++-12", "");
   const std::string path = std::getenv("PATH");
   setenv("PATH", (project.folder / "programs").c_str(), 1);
-  const LinkRecorder recorder(project.root(), {"make"});
+  const CompilerWrappers wrappers(project.root(), section_flags);
   setenv("PATH", path.c_str(), 1);
   EXPECT_TRUE(fs::exists(project.folder / "tree.links/bin/g++-12"));
   EXPECT_FALSE(fs::exists(project.folder / "tree.links/bin/gcc"));
@@ -165,7 +166,8 @@ TEST(LinkRecorder, LeavesCMakeCommandsAloneInAMixedBuild) {
   recorder.add_to(variables, "cmake -B build");
   EXPECT_EQ(variables, before);
   recorder.add_to(variables, "(cd lib; make)");
-  EXPECT_FALSE(variables.contains("CFLAGS")) << "the scripts add to the user's own";
+  EXPECT_TRUE(variables.contains(link_inputs_variable));
+  EXPECT_EQ(variables["CFLAGS"], "-O1");
 }
 
 TEST(LinkRecorder, LeavesOtherBuildsAlone) {

@@ -5,6 +5,8 @@
 #include <algorithm>
 
 #include "harness/git/testing.h"
+#include "harness/layouts/added_flags.h"
+#include "harness/layouts/compiler_wrappers.h"
 #include "harness/layouts/layouts.h"
 #include "harness/layouts/link_recorder.h"
 
@@ -23,6 +25,7 @@ TEST(LinkedCode, ComesFromTheLinkInputsOfAMakeBuild) {
   const auto build_and_record = [&] {
     const LinkRecorder recorder(project.root(), {"make"});
     std::map<std::string, std::string> variables;
+    CompilerWrappers(project.root(), section_flags).add_to(variables, "make");
     recorder.add_to(variables);
     EXPECT_EQ(shell("make --always-make", project.root(), variables).exit, 0);
     const std::string program = project.root() + "/program", saved_program = project.folder / "kept";

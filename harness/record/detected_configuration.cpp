@@ -32,7 +32,7 @@ bool is_setting(const std::string& name, const std::string& value) {
 
 std::string detected_configuration(const std::optional<Config>& config) {
   std::set<std::string> names(std::begin(runtime_variables), std::end(runtime_variables));
-  for (const auto& [name, value] : build_variables(Layout::as_built)) names.insert(name);
+  for (const auto& [name, value] : build_variables()) names.insert(name);
   std::vector<std::string> commands = config ? config->build.commands : std::vector<std::string>(), parts;
   for (const SuiteSpec& suite : config ? config->suites : std::vector<SuiteSpec>()) {
     commands.push_back(fmt::format("{}", fmt::join(suite.command, " ")));

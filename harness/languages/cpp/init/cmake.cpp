@@ -21,7 +21,7 @@ namespace fs = std::filesystem;
 const std::vector<std::string> cmake_build_packages = {"g++", "cmake", "ninja-build", "lld"};
 
 std::vector<std::string> release_build_arguments(const std::vector<std::string>& more) {
-  std::vector<std::string> arguments = {"-DCMAKE_BUILD_TYPE=Release"};
+  std::vector<std::string> arguments = {release_build_argument};
   // Prefer Ninja, because its link commands are used to randomise the code layout.
   if (shell("ninja --version").exit == 0) arguments.insert(arguments.begin(), {"-G", "Ninja"});
   arguments.insert(arguments.end(), more.begin(), more.end());
@@ -110,7 +110,8 @@ Recipe recipe_from_files(const Search& search) {
     // The program isn't a known benchmark, so its target may have any name, and all targets are built.
     targets = targets.empty() ? std::vector{program} : std::vector<std::string>();
   }
-  const CMakeRequest request = {".", build, release_build_arguments(search.cmake_arguments)};
+  CMakeRequest request = {".", build, release_build_arguments(search.cmake_arguments)};
+  if (!program.empty()) request = without_needless_build_type(request, targets);
   recipe.commands = {configure_command(request), build_command(request, targets)};
   recipe.build_folder = build;
   return recipe;

@@ -67,6 +67,31 @@ std::string options_of(const json& source, const json& target) {
          concatenate_values(group, "defines", "define") + concatenate_values(group, "includes", "path");
 }
 
+// The compiler heeds the last -O.
+bool optimises(const json& compile_group) {
+  const std::string options = concatenate_values(compile_group, "compileCommandFragments", "fragment") + " ";
+  const std::size_t at = options.rfind(" -O");
+  if (at == std::string::npos || options.find(" -fsanitize=") != std::string::npos) return false;
+  return options[at + 3] != '0' && options[at + 3] != 'g';
+}
+
+// CMake lists the indirect dependencies of a target, too.
+bool is_optimised(const json& target, const json& configuration, const fs::path& replies) {
+  const auto optimises_all = [](const json& one) {
+    const json groups = one.value("compileGroups", json::array());
+    return std::all_of(groups.begin(), groups.end(),
+                       [](const json& group) { return group.value("language", "") == "ASM" || optimises(group); });
+  };
+  if (!optimises_all(target)) return false;
+  for (const json& dependency : target.value("dependencies", json::array())) {
+    for (const json& entry : configuration.at("targets")) {
+      if (entry.at("id") == dependency.at("id") && !optimises_all(read_reply(replies, entry.at("jsonFile"))))
+        return false;
+    }
+  }
+  return true;
+}
+
 // Returns whether a source folder belongs to a dependency: it's downloaded into the build folder, is inside a nested
 // repository, or is outside the project.
 bool is_third_party(const fs::path& root, const fs::path& build, fs::path folder) {
@@ -114,6 +139,7 @@ std::vector<CMakeExecutable> executables_in(const json& model, const fs::path& r
     }
     if (target.contains("link"))
       executable.link_options = concatenate_values(target.at("link"), "commandFragments", "fragment");
+    executable.is_optimised = is_optimised(target, configuration, replies);
     found.push_back(std::move(executable));
   }
   return found;

@@ -15,6 +15,7 @@ struct CMakeExecutable {
   std::string folder = {};            // the folder of the first source, relative to the project
   std::set<std::string> inputs = {};  // each source with the options that it's compiled with
   std::string link_options = {};      // including the libraries
+  bool is_optimised = false;          // That holds for its sources, and for those of the targets that it needs.
 };
 
 // One entry of the cache that can be set by -D.

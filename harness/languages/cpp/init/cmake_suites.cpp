@@ -16,6 +16,7 @@
 #include "harness/discovery/trial_build.h"
 #include "harness/languages/cpp/init/cmake_options.h"
 #include "harness/process/starting/shell.h"
+#include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"
 
 namespace setup {
@@ -48,14 +49,15 @@ void for_each_cmake_file(const fs::path& root, const std::function<void(const fs
   }
 }
 
-bool mentions_benchmarks(const fs::path& root) {
-  static const std::regex word("benchmark", std::regex::icase);
+bool mentions(const fs::path& root, const std::regex& words) {
   bool found = false;
   for_each_cmake_file(root, [&](const fs::path& path) {
-    found = found || std::regex_search(whole_file(path.string()).value_or(""), word);
+    found = found || std::regex_search(whole_file(path.string()).value_or(""), words);
   });
   return found;
 }
+
+bool mentions_benchmarks(const fs::path& root) { return mentions(root, std::regex("benchmark", std::regex::icase)); }
 
 // Returns whether a source has a Catch2 benchmark. Catch2's macro takes a string literal, whereas Google Benchmark's
 // takes a function. Projects may wrap the macro in one of their own.
@@ -278,17 +280,33 @@ void remove_contained_programs(std::vector<FoundSuite>& suites, const std::vecto
 
 }  // namespace
 
+CMakeRequest without_needless_build_type(const CMakeRequest& release, const std::vector<std::string>& targets) {
+  CMakeRequest plain = release;
+  const auto build_type = std::ranges::find(plain.arguments, release_build_argument);
+  const bool may_optimise = mentions(release.source, std::regex("-O[1-3sz]|-Ofast|CMAKE_BUILD_TYPE"));
+  if (build_type == plain.arguments.end() || !may_optimise) return release;
+  plain.arguments.erase(build_type);
+  const TemporaryFolder build;
+  std::vector<CMakeExecutable> programs = query_cmake({plain.source, build.path, plain.arguments}).executables;
+  if (!targets.empty())
+    std::erase_if(programs, [&](const CMakeExecutable& one) { return std::ranges::count(targets, one.target) == 0; });
+  const bool has_all = !programs.empty() && programs.size() >= targets.size();
+  return has_all && std::ranges::all_of(programs, &CMakeExecutable::is_optimised) ? plain : release;
+}
+
 CMakeSuites find_cmake_suites(const CMakeRequest& first, Search& search) {
   CMakeSuites found;
-  const auto [request, project, candidates] = configure_with_benchmarks(first, search.say);
+  const auto [release, project, candidates] = configure_with_benchmarks(first, search.say);
   found.error = project.error;
   std::vector<std::string> targets, paths;
   for (const Candidate& candidate : candidates) {
     targets.push_back(candidate.target);
-    paths.push_back(request.build + "/" + candidate.path);
+    paths.push_back(release.build + "/" + candidate.path);
     found.suites.push_back({candidate.target, harness::quoted(paths.back()), "", candidate.kind});
   }
   if (targets.empty()) return found;
+  const CMakeRequest request = without_needless_build_type(release, targets);
+  if (request.arguments != release.arguments) query_cmake(request);
   found.packages = packages_of(project);
   add_unpackaged(project, found);
   search.say(fmt::format("building {}, once, to ask {} what can be measured", fmt::join(targets, ", "),

@@ -10,6 +10,8 @@
 
 namespace setup {
 
+inline constexpr const char* release_build_argument = "-DCMAKE_BUILD_TYPE=Release";
+
 struct CMakeSuites {
   std::vector<std::string> commands;  // the commands that build the suites
   std::vector<FoundSuite> suites;
@@ -18,6 +20,10 @@ struct CMakeSuites {
   std::string error;                         // why CMake failed, with a hint; or ""
   std::vector<std::string> unpackaged = {};  // the libraries that no Debian package provides here
 };
+
+// Removes our build type if the project optimises these targets by default, or all programs if there are no targets.
+// That's the build that its users get, and a release build would hide a change to it.
+CMakeRequest without_needless_build_type(const CMakeRequest& release, const std::vector<std::string>& targets);
 
 // Configures the project as `first` requests, and adds options if that's needed to get benchmarks. Prefers programs
 // that use a framework to programs that are only named like benchmarks. Builds the programs, and lists each suite's

@@ -5,6 +5,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 #include <regex>
+#include <set>
 
 #include "harness/discovery/benchmark_programs.h"
 #include "harness/discovery/build_folder.h"
@@ -39,6 +40,17 @@ std::string benchmark_options() {
   return options;
 }
 
+// If the project optimises by default, that's the build that its users get, and a release build would hide a change to
+// it.
+std::string build_type_option() {
+  static const std::set<std::string> optimised = {"debugoptimized", "minsize", "release", "1", "2", "3", "s"};
+  for (const json& option : introspect("--buildoptions meson.build")) {
+    const std::string name = option.value("name", "");
+    if ((name == "buildtype" || name == "optimization") && optimised.contains(option.value("value", ""))) return "";
+  }
+  return " --buildtype=release";
+}
+
 // Some projects suggest a workaround for a missing dependency: "You can disable X with -Denable-x=false". Returns such
 // an option with a leading space, or "" if the error names no option that isn't already in `given`.
 std::string option_named_in(const std::string& error, const std::string& given) {
@@ -55,9 +67,10 @@ struct SetupResult {
 };
 
 SetupResult configure(const std::string& build, Search& search) {
+  const std::string setup = "meson setup " + build + build_type_option();
   std::string options = benchmark_options();
   for (;;) {
-    const std::string command = "meson setup " + build + " --buildtype=release" + options;
+    const std::string command = setup + options;
     const ShellResult result = run_build_command(command);
     if (result.exit == 0) return {command, ""};
     const std::string& output = result.output;
@@ -108,7 +121,7 @@ Recipe find(Search& search) {
   recipe.what = "a Meson project";
   recipe.preparation.packages = {"g++", "meson", "ninja-build", "pkgconf", "lld"};
   const std::string build = free_build_folder();
-  recipe.commands = {"meson setup " + build + " --buildtype=release", "meson compile -C " + build};
+  recipe.commands = {"meson setup " + build + build_type_option(), "meson compile -C " + build};
   if (!search.may_build) return recipe;
   if (!is_installed("meson")) {
     recipe.obstacle = "meson is not installed: apt-get install meson";
