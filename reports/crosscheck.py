@@ -37,7 +37,7 @@ def crosscheck(report: Report) -> tuple[int, list[Finding]]:
         error = verdict.error if verdict.confirmed else CONFIRMATION_ERROR
         own = _recompute(verdict, report.data, verdict.error, AGREEING_PAIRS if verdict.verdict == "same" else LOOKS[0])
         fresh = [answer for source in again for answer in _recompute(verdict, source, error, 1)]
-        answers = [*own, *_after_confirmation(verdict, own, fresh)]
+        answers = [*_by_mean(verdict, [report.data, *again]), *own, *_after_confirmation(verdict, own, fresh)]
         if not own or own[0].pairs != verdict.pairs or not any(_agrees(verdict, answer) for answer in answers):
             findings.append(Finding(CODE, verdict.series.benchmark, _story(verdict, answers)))
     return checked, findings
@@ -63,6 +63,18 @@ def _after_confirmation(verdict: Verdict, own: list[Estimate], fresh: list[Estim
     if verdict.confirmed or verdict.change > 0:
         return fresh if verdict.confirmed else []
     return [replace(one, hi=max(one.hi, new.change if new.hi is None else new.hi)) for one in own if one.hi is not None for new in fresh]
+
+
+def _by_mean(verdict: Verdict, sources: list[SessionData]) -> list[Estimate]:
+    """Returns the ratio of the means of all pairs, which decides if only the new version has far slower runs."""
+    pairs = [pair for source in sources for pair in complete_pairs(source.samples.get(verdict.series.id, [])).values()]
+    if verdict.verdict != "slower" or not verdict.series.is_ratio or len(pairs) < 2 or np.min(pairs) <= 0:
+        return []
+    from scipy.stats import t
+    base, head = np.array(pairs).T ** (1 if verdict.series.better == "less" else -1)
+    ratio = head.mean() / base.mean()
+    width = t.isf(CONFIRMATION_ERROR, len(pairs) - 1) * np.std(head - ratio * base, ddof=1) / math.sqrt(len(pairs)) / head.mean()
+    return [Estimate(len(pairs), math.log(ratio), math.log(ratio) - width, math.log(ratio) + width)]
 
 
 def _recompute(verdict: Verdict, source: SessionData, error: float | None, least: int) -> list[Estimate]:
@@ -105,7 +117,8 @@ def _agrees(verdict: Verdict, answer: Estimate) -> bool:
         return False
     if not verdict.error:
         return True  # a noise-free metric: judged without an interval
-    return _close(verdict.lo, answer.lo) and _close(verdict.hi, answer.hi)
+    has_lost_bound = verdict.verdict == "unsure" and verdict.hi is None  # Time ran out before a rare cost was ruled out.
+    return _close(verdict.lo, answer.lo) and (has_lost_bound or _close(verdict.hi, answer.hi))
 
 
 def _close(stored: float | None, computed: float | None) -> bool:

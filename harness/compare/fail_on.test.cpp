@@ -97,11 +97,11 @@ TEST_F(FailOnGates, ExpensivePairsStopAtTwiceTheTolerance) {
   EXPECT_GT(gate(std::nullopt).verdicts.at(0).pairs, 8);
 }
 
-TEST_F(FailOnGates, ASecondSpeedIsNamed) {
+TEST_F(FailOnGates, ASecondSpeedFails) {
   launcher_.benchmarks["a"] = [](std::size_t pair) {
     return std::pair(1e-3, pair % 4 == 3 ? 1.4e-3 : 1e-3 + 1e-6 * std::sin(double(pair)));
   };
-  EXPECT_TRUE(has(gate(), "W168"));
+  EXPECT_EQ(gate().verdicts.at(0).verdict, VerdictKind::slower);
 }
 
 }  // namespace

@@ -81,8 +81,11 @@ MeasuredFigures measure_figures(const ComparisonInput& input, const MeasuredScop
   if (input.judges(Metric::instructions)) figures.counted = count_instructions(input, scope);
   std::vector<Task> timed, untimed;
   for (const Task& task : scope.tasks) (skips_time(task, input.options) ? untimed : timed).push_back(task);
+  std::vector<SkippedTask> skipped = scope.impact.skipped();
+  std::erase_if(skipped, [&](const SkippedTask& each) { return skips_time(each.task, input.options); });
+  const PlainPairScope plain_pair_scope{input.selected(), skipped};
   if (input.options.rule != nullptr) {
-    paired = compare_by_rule(timed, context, *input.options.rule, limit);
+    paired = compare_by_rule(timed, context, *input.options.rule, limit, plain_pair_scope);
     add_untimed(untimed, context, limit, paired);
     if (input.is_history() && input.judges(Metric::declared))
       figures.metrics.evidence = estimate_metrics(paired.states, context.policy);
@@ -93,12 +96,16 @@ MeasuredFigures measure_figures(const ComparisonInput& input, const MeasuredScop
   const auto allocations = [&] {
     return count_allocations(input, paired, seconds_since(launcher, start), limit.left_s(), figures.counted.evidence);
   };
-  if (input.is_timed() && !timed.empty()) {  // Without tasks, there's no need for a self-check.
-    TimeComparison times(context, limit, paired);
-    times.calibrate(timed);
-    if (const PairedState* slower = times.sweep_until_failure())
-      unless_interrupted(paired.interruption, [&] { times.profile_early(*slower); });
-    times.settle_doubts();
+  if (input.is_timed() && (!timed.empty() || std::ranges::any_of(skipped, &SkippedTask::can_reach_change))) {
+    TimeComparison times(context, limit, paired, plain_pair_scope);
+    if (!timed.empty()) {  // Without tasks, there's no need for a self-check.
+      times.calibrate(timed);
+      if (const PairedState* slower = times.sweep_until_failure())
+        unless_interrupted(paired.interruption, [&] { times.profile_early(*slower); });
+      times.settle_doubts();
+    }
+    unless_interrupted(paired.interruption, [&] { times.add_first_loads(); });
+    unless_interrupted(paired.interruption, [&] { times.check_by_plain_pairs(); });
     add_untimed(untimed, context, limit, paired);
     figures.allocations = allocations();
     times.add_long_pairs(figures.allocations.growing);  // Short pairs hide much of the cost of garbage.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "harness/compare/acceptance_notes.h"
@@ -10,10 +11,10 @@
 #include "harness/compare/metrics/metric_declarations.h"
 #include "harness/compare/result_rows.h"
 #include "harness/compare/selected_benchmarks.h"
+#include "harness/compare/times/plain_pairs.h"
 #include "harness/compare/times/requested_precision.h"
 #include "harness/compare/times/resume.h"
 #include "harness/compare/times/stopping_rule.h"
-#include "harness/gate/added_noise.h"
 #include "harness/gate/policy.h"
 #include "harness/git/patch_hash.h"
 #include "harness/model/notices.h"
@@ -27,6 +28,7 @@
 #include "harness/profile/script_slowdown.h"
 #include "harness/runs/session_details.h"
 #include "harness/text/step_listener.h"
+#include "harness/versions/file_footprints.h"
 
 namespace harness {
 namespace {
@@ -120,8 +122,6 @@ MeasuredComparison judge_rows(const ComparisonContext& context, const PlannedCom
   } else if (paired.has_failed_fast) {
     mark_as_stopped(verdicts, "at the first slowdown");
   }
-  for (std::size_t i = 0; i < verdicts.size(); ++i)
-    rows.notes.add(gate::added_noise(rows.evidence[i].contrast, verdicts[i], verdicts.size()));
   rows.notes.add(find_unfit_minimums(context.policy, verdicts));
   rows.notes.add(mark_edited(verdicts, planned.edited));
   rows.notes.add(gate::ended_acknowledgements(context.policy, today()));
@@ -199,13 +199,31 @@ FoundCauses search_causes(const ComparisonInput& input, ComparisonResult result,
   return {std::move(result.findings)};
 }
 
+// Every benchmark would then fail in both versions, or in the one that came second, and neither is to blame.
+void refuse_vanished_versions(const VersionPair& sides) {
+  for (const Version* side : {&sides.base, &sides.head}) {
+    std::error_code ignored;
+    if (!side->footprints || std::filesystem::exists(manifest_file(side->footprints->folders().root), ignored))
+      continue;
+    throw Error(
+        Exit::no_verdict,
+        fmt::format("the cache {} was deleted while its builds were measured; run this again, and keep clean-up "
+                    "jobs away from it, or move it with SWARMPERF_CACHE",
+                    side->footprints->folders().cache));
+  }
+}
+
 MeasuredComparison run_stages(const ComparisonInput& input, const PlannedComparison& planned, Deadline start) {
   const ComparisonContext& context = input.context;
   const Launcher& launcher = context.tools.launcher;
   MeasuredScope scope = find_scope(input);
-  std::unique_ptr<const FileLock> claim = claim_cores_for(input, scope.tasks);
-  if (!scope.tasks.empty()) announce_step(input.context.tools.listener, "linking other code layouts");
-  scope.notes.add(link_first_layouts(input.listed, scope.tasks));
+  std::vector<Task> launched = scope.tasks;
+  for (const SkippedTask& skipped : scope.impact.skipped()) {
+    if (input.is_timed() && skipped.can_reach_change && gets_plain_pair(skipped.task)) launched.push_back(skipped.task);
+  }
+  std::unique_ptr<const FileLock> claim = claim_cores_for(input, launched);
+  if (!launched.empty()) announce_step(input.context.tools.listener, "linking other code layouts");
+  scope.notes.add(link_first_layouts(input.listed, launched));
 
   // Like building, waiting and linking don't count against the time limit.
   const TimeLimit limit(scope.budget_s, launcher);
@@ -257,6 +275,7 @@ MeasuredComparison measure_comparison(const PlannedComparison& planned, std::spa
     wanted.details = details_of(planned, earlier, policy, options, tools.launcher.core());
     session = open_session(wanted, request.resume, earlier, tools.store);
   } catch (const Error& error) {
+    refuse_vanished_versions(planned.sides);
     if (earlier.empty()) store_failed_gate(tools.store, wanted, error, policy);
     throw;
   }
@@ -266,7 +285,14 @@ MeasuredComparison measure_comparison(const PlannedComparison& planned, std::spa
   ComparisonOptions with_rule = options;
   if (options.fixed_pairs > 0) with_rule.rule = &fixed;
   const ComparisonContext context{request, planned.sides, policy, tools, random, wanted, *session};
-  return run_stages({context, with_rule, listed}, planned, start);
+  try {
+    MeasuredComparison measured = run_stages({context, with_rule, listed}, planned, start);
+    refuse_vanished_versions(planned.sides);
+    return measured;
+  } catch (const std::exception&) {
+    refuse_vanished_versions(planned.sides);
+    throw;
+  }
 }
 
 }  // namespace harness

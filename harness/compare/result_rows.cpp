@@ -29,9 +29,6 @@
 namespace harness {
 namespace {
 
-constexpr Notice<std::size_t, std::size_t> some_had_no_long_pair{
-    "N056", "{} of {} measured results had no long run, which looks for rare costs", {"results", "measured"}};
-
 // Go reports a benchmark that never loops, such as one whose list of inputs is empty, as a billion operations that took
 // almost no time. Work that is done only once looks alike, so a change that was found is still reported.
 void skip_empty_benchmarks(std::vector<gate::Evidence>& all, std::span<const Task> tasks, const Policy& policy) {
@@ -86,7 +83,17 @@ ResultRows rows_of_figures(const ComparisonInput& input, const MeasuredScope& sc
     add(results->evidence);
     rows.notes.add(results->findings);
   }
-  add(scope.impact.evidence());
+  for (const gate::Evidence& unchanged : scope.impact.evidence()) {
+    const Series& series = unchanged.contrast.series;
+    const auto is_it = [&](const Task& task) {
+      return task.base.name == series.benchmark && task.base_arm->listing.lane == series.lane;
+    };
+    if (std::ranges::none_of(paired.unskipped, is_it)) rows.evidence.push_back(unchanged);
+  }
+  // A benchmark that turned out to be affected may well have run those functions.
+  if (!paired.unskipped.empty()) {
+    for (const Finding& note : std::exchange(rows.coverage_notes, {})) std::erase(rows.notes.findings, note);
+  }
   add(figures.counted.evidence);
   rows.notes.add(figures.allocations.findings);
   if (figures.heaps.coverage_note) rows.notes.add(rows.coverage_notes.emplace_back(*figures.heaps.coverage_note));
@@ -134,19 +141,11 @@ void check_versions(const ComparisonInput& input, std::span<const Task> measured
 }
 
 // Says what a pass doesn't cover. Searching for functions that no benchmark times may take `search_s`.
-void add_coverage(const ComparisonInput& input, const MeasuredScope& scope, std::span<const TimeState> states,
-                  std::span<const Verdict> verdicts, double search_s, ResultRows& rows) {
+void add_coverage(const ComparisonInput& input, const MeasuredScope& scope, std::span<const Verdict> verdicts,
+                  double search_s, ResultRows& rows) {
   const VersionPair& sides = input.context.sides;
   const bool has_slowdown = std::ranges::any_of(verdicts, [](auto& v) { return v.verdict == VerdictKind::slower; });
   if (scope.ungated && !has_slowdown) rows.notes.add(rows.coverage_notes.emplace_back(*scope.ungated));
-  if (const auto skipped =
-          std::size_t(std::ranges::count_if(states, [](const TimeState& state) { return state.long_runs.is_skipped; }));
-      skipped > 0) {
-    const Finding note = some_had_no_long_pair("", skipped, scope.tasks.size());
-    rows.notes.add(note);
-    if (std::ranges::none_of(verdicts, [](auto& v) { return shown_as(v) == Shown::slower; }))
-      rows.coverage_notes.push_back(note);
-  }
   if (!input.is_whole()) return;
   if (input.is_timed() && input.options.rule == nullptr && !has_slowdown) {
     StepLog::begin("untimed functions");
@@ -171,8 +170,7 @@ ResultRows collect_rows(const ComparisonInput& input, const MeasuredScope& scope
     locate(rows.evidence, input.listed.head_arms, input.context.sides.renames);
     const std::vector<Verdict> verdicts = decide_each(rows.evidence, input.context.policy);
     check_versions(input, scope.tasks, verdicts, rows);
-    add_coverage(input, scope, figures.paired.states, verdicts,
-                 std::clamp(std::min(measuring_s, left_s), min_search_s, max_search_s), rows);
+    add_coverage(input, scope, verdicts, std::clamp(std::min(measuring_s, left_s), min_search_s, max_search_s), rows);
   });
   return rows;
 }

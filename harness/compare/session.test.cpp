@@ -75,7 +75,7 @@ TEST_F(Sessions, PassWithAnUnconfirmedSpeedup) {
 
 TEST_F(Sessions, DoNotPassIfAnApparentSpeedupTurnsOutSlower) {
   launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 0.93 : 1.2)(pair); }}};
-  EXPECT_EQ(compare({.kind = SessionKind::gate}).exits, std::vector{Exit::no_verdict});
+  EXPECT_EQ(compare({.kind = SessionKind::gate}).exits, std::vector{Exit::regression});
 }
 
 TEST_F(Sessions, NeverShowZeroTimeLeftWhileARuleIsUndecided) {

@@ -36,6 +36,7 @@ class ScriptedLauncher final : public Launcher {
   // The benchmarks of both versions, "old" and "new". A name such as "tool/a" belongs to the suite "tool".
   std::map<std::string, Times> benchmarks;
   std::map<std::string, Times> plain;              // for long runs whose times differ
+  std::map<std::string, Times> in_suite_order;     // for plain pairs whose times differ from those, too
   std::map<std::string, std::size_t> plain_pairs;  // counts each benchmark's long pairs
   std::set<std::string> skipped, unlisted;         // keys such as "a old": a benchmark or suite, and a version
   std::map<std::string, std::string> broken;       // the same keys, with failure messages
@@ -229,6 +230,10 @@ class ScriptedLauncher final : public Launcher {
 
   std::array<Launch, 2> plain_pair(const Task& task) {
     pass(takes_s + 2 * task.measured_s);
+    if (task.order && in_suite_order.contains(task.base.name)) {
+      const auto [base_s, head_s] = in_suite_order.at(task.base.name)(taken_["in order " + task.base.name]++);
+      return pair_of(task, 0, base_s, head_s);
+    }
     const auto own = plain.find(task.base.name);
     const auto [base_s, head_s] =
         (own == plain.end() ? benchmarks.at(task.base.suite_name) : own->second)(plain_pairs[task.base.name]++);

@@ -25,9 +25,11 @@ double TimeLimit::for_calibration_s() const {
   return set_s_ ? trying_share * left_s() : std::numeric_limits<double>::infinity();
 }
 
-TimeForPairs TimeLimit::for_pairs(double first_look_s, double confirmations_s) const {
+TimeForPairs TimeLimit::for_pairs(double first_look_s, double confirmations_s, double plain_pairs_s) const {
   if (set_s_) {
-    const double all_s = left_s();
+    // If not everything fits, the first look comes first, because it can at least find a slowdown.
+    const bool fits = first_look_s + plain_pairs_s < left_s();
+    const double all_s = left_s() - (fits ? plain_pairs_s : 0);
     return {all_s, all_s, all_s};
   }
   // Allow as much time for later looks as for the first one.

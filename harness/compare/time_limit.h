@@ -41,8 +41,9 @@ class TimeLimit {
   double left_s() const;
   // Returns the seconds from now that calibration may take.
   double for_calibration_s() const;
-  // Takes the expected durations of the first look at all benchmarks, and of confirming all of them.
-  TimeForPairs for_pairs(double first_look_s, double confirmations_s) const;
+  // Takes the expected durations of the first look at all benchmarks, of confirming all of them, and of the plain pairs
+  // that follow.
+  TimeForPairs for_pairs(double first_look_s, double confirmations_s, double plain_pairs_s = 0) const;
 
   // The earlier names.
   static double for_entering_s(std::optional<double> set_s) { return for_impact_trials_s(set_s); }

@@ -12,6 +12,11 @@ gate::Obstacle fails_in_both(const std::string& why, const std::string& base_fai
   return {VerdictKind::skipped, "fails in both versions: " + why, Unmeasured::failed_in_both, base_failure};
 }
 
+// Neither version is at fault, so this gives no verdict if nothing else was measured.
+gate::Obstacle unreadable_in_both(const std::string& why) {
+  return {VerdictKind::skipped, "swarmperf can't read its results in either version: " + why, Unmeasured::not_counted};
+}
+
 gate::Obstacle not_in_time(const Task& task) {
   constexpr double notable_ratio = 2;  // a busy machine seldom causes such a factor
   gate::Obstacle obstacle = harness::not_in_time();
@@ -44,6 +49,10 @@ gate::Obstacle why_not_run(const Task& task, const Launch& base_launch, const Ef
     return {VerdictKind::added, uncompared_note(base_launch.failure),
             base_launch.skipped ? Unmeasured::skipped : Unmeasured::failed, base_failure};
   }
+  if (was_stopped_at_limit(base_launch, *task.base_arm) && was_stopped_at_limit(head_launch, *task.head_arm))
+    return stopped_at_limit({.task = task, .failure = head_launch.failure});
+  if (base_launch.has_unreadable_results && head_launch.has_unreadable_results)
+    return unreadable_in_both(head_launch.failure);
   const std::string common = common_failure(task, base_launch, head_launch);
   if (!base_launch.skipped && !common.empty()) return fails_in_both(common, base_failure);
   if (!base_launch.skipped)
@@ -55,6 +64,7 @@ gate::Obstacle why_not_run(const Task& task, const Launch& base_launch, const Ef
 gate::Obstacle why_no_pairs(const PairedTask& task) {
   if (task.failure.empty()) return not_in_time(task.task);
   if (task.has_timed_out) return stopped_at_limit(task);
+  if (task.has_unreadable_results) return unreadable_in_both(task.base_failure);
   if (!task.common_failure.empty()) return fails_in_both(task.common_failure, task.base_failure);
   std::string advice;
   if (!task.pairs.empty() && !task.base_failure.empty()) {

@@ -162,19 +162,20 @@ def test_the_first_run_of_a_program_with_a_cache_is_compared_too(project):
     commit(project, {"bench.toml": 'schema = 1\n[[suite]]\nname = "lint"\nkind = "command"\ncommand = "sh lint.sh"\n', "lint.sh": script.format(0.01)})
     commit(project, {"lint.sh": script.format(0.1)})
     result, rows = gate(project, rules=WIDE)
-    assert result.code == 1 and rows["lint (first run)"]["verdict"] == "slower" and "W128" not in findings(result), json.dumps(rows)
+    assert result.code == 1 and rows["lint (first run)"]["verdict"] == "slower", json.dumps(rows)
 
 
-@pytest.mark.parametrize("script, advice", [
-    ("mkdir -p .lint; test -e .lint/memo || { echo 1 > .lint/new; mv .lint/new .lint/memo; }; cat .lint/memo", "rm -rf .lint"),
-    ("grep -q 1 state || echo 1 > state", "git checkout -- state"),
-    ("echo 1 > report; echo 1 > scratch; cat scratch; rm scratch", None)], ids=["cache", "tracked", "output"])
-def test_a_cache_in_the_project_is_named(project, script, advice):
-    commit(project, {"bench.toml": 'schema = 1\n[[suite]]\nname = "lint"\nkind = "command"\ncommand = "sh lint.sh"\n', "lint.sh": script, "state": ""})
-    commit(project, {"lint.sh": script + "\ntrue\n"})
+@pytest.mark.parametrize("script, is_cache", [
+    ("mkdir -p .lint; c=1; test -e .lint/memo || { c=$cost; echo 1 > .lint/new; mv .lint/new .lint/memo; }; cat .lint/memo > /dev/null", True),
+    ("c=1; grep -q 1 state || { c=$cost; echo 1 > state; }", True),
+    ("c=1; echo 1 > report; echo 1 > scratch; cat scratch > /dev/null; rm scratch", False)], ids=["cache", "tracked", "output"])
+def test_the_first_run_of_a_script_with_a_cache_in_the_project_is_compared_too(project, script, is_cache):
+    toml = 'schema = 1\n[[suite]]\nname = "lint"\nkind = "metric"\ncommand = "sh lint.sh"\nbetter = "less"\n'
+    commit(project, {"bench.toml": toml, "lint.sh": f"cost=10; {script}; echo METRIC cost=$c\n", "state": ""})
+    commit(project, {"lint.sh": f"cost=30; {script}; echo METRIC cost=$c\n"})
     for _ in "with new trials", "with kept ones":
-        warning = findings(gate(project)[0]).get("W128")
-        assert warning is None if advice is None else f'prepare = "{advice}"' in warning
+        verdicts = {"first run" in name: row["verdict"] for name, row in gate(project, rules=())[1].items()}
+        assert verdicts == ({False: "same", True: "slower"} if is_cache else {False: "same"})
 
 
 def test_a_large_gain_lists_the_functions_that_no_longer_run(project):

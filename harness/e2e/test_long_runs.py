@@ -58,14 +58,14 @@ def test_a_cost_that_short_runs_or_cpu_time_hide_is_found(project, cost, note):
     assert note in (rows["BM_a"]["note"] or "")
 
 
-def test_each_benchmark_gets_three_short_pairs_and_a_long_one_in_its_own_processes(project):
+def test_each_benchmark_gets_four_short_pairs_in_its_own_processes_and_a_plain_one(project):
     assert compare(project, "none")[0] == 0
     calls = [line.split() for line in (project.folder / "asked").read_text().splitlines()]
     short = [names for names, seconds in calls if 0.02 < float(seconds) < 0.03]
     long = [names for names, seconds in calls if float(seconds) > 0.3]
-    assert set(short) == set(long) == {"^(BM_a)$", "^(BM_b)$"}
+    assert set(short) == {"^(BM_a)$", "^(BM_b)$"} and long == ["^(BM_a|BM_b)$"] * 2
     for name in set(short):  # A pair that the host disturbed is repeated.
-        assert short.count(name) >= 6 and long.count(name) >= 2
+        assert short.count(name) >= 8
 
 
 def test_the_seconds_and_processes_of_each_step_are_reported(project):

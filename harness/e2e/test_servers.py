@@ -204,3 +204,22 @@ def test_the_settings_of_a_server_are_checked(site):
         site.write(bench_dot_toml=f'schema = 1\n[[suite]]\nname = "api"\ncommand = "a"\n{keys}\n')
         result = site.call("list")
         assert result.code == 2 and message in result.err, keys
+
+
+@pytest.mark.extended
+def test_the_first_load_of_a_server_that_keeps_its_answers_is_a_row_of_its_own(site):
+    (site.folder / "server.py").write_text("""import functools, http.server, sys, time
+@functools.lru_cache
+def search(path):
+    end = time.thread_time() + float(sys.argv[2])
+    while time.thread_time() < end:
+        pass
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        search(self.path)
+        self.send_response(204)
+        self.end_headers()
+http.server.HTTPServer(("127.0.0.1", int(sys.argv[1])), Handler).serve_forever()
+""")
+    result = site.call("ab", "--kind", "server", f"{SERVER} 0.004", f"{SERVER} 0.04", "--load", LOAD, "--tolerance", "100%", "--json")
+    assert {row["benchmark"]: row["verdict"] for row in result.json["results"]}["server (first run)/cpu"] == "slower", result.out

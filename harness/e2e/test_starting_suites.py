@@ -102,15 +102,16 @@ def test_the_error_of_a_go_benchmark_is_quoted(theirs):
     assert result.code == 5 and "a_test.go:3: no such table" in result.err, result.err
 
 
-def test_a_program_that_fills_a_cache_is_reported_unless_prepare_empties_it(theirs):
+def test_a_program_that_fills_a_cache_gets_a_first_run_unless_prepare_empties_it(theirs):
     theirs.environment["XDG_CACHE_HOME"] = str(theirs.folder.parent)
     theirs.write(bench_dot_toml=metric_suite())
     commit_both(theirs, "work_dot_sh", CACHING.format(10), CACHING.format(100))
-    assert "W128" in codes(gate(theirs)) and not (theirs.folder.parent / "lint").exists()
+    result = gate(theirs)
+    assert result.code == 1 and "(first run)" in result.out and not (theirs.folder.parent / "lint").exists()
     theirs.write(bench_dot_toml=metric_suite() + """prepare = 'rm -rf "$XDG_CACHE_HOME/lint"'\n""")
     commit_both(theirs, "work_dot_sh", CACHING.format(10), CACHING.format(100))
     result = gate(theirs)
-    assert result.code == 1 and "W128" not in codes(result), result.out + result.err
+    assert result.code == 1 and "(first run)" not in result.out, result.out + result.err
 
 
 def test_prepare_runs_right_before_each_process_of_command_line_suites(theirs):

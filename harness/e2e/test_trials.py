@@ -1,6 +1,7 @@
 """A trial sees the real program, notices data that the versions lack, and a gate isn't misled by edited benchmarks."""
 
 import platform
+import re
 import shutil
 import sqlite3
 import subprocess
@@ -230,7 +231,7 @@ import ("fmt"; "testing")
 var sink []byte
 
 func BenchmarkSizes(b *testing.B) {
-    for size := 1; size <= 41; size++ {
+    for size := 1; size <= 3; size++ {
         b.Run(fmt.Sprint(size), func(b *testing.B) {
             for i := 0; i < b.N && size == 1; i++ { sink = make([]byte, Cost()) }
             b.ReportMetric(float64(1000*size), "ns/op")
@@ -241,11 +242,11 @@ func BenchmarkSizes(b *testing.B) {
 
 
 @needs_go
-def test_in_a_large_suite_a_benchmark_that_allocates_more_gets_a_long_pair(theirs, clocked):
+def test_a_benchmark_that_allocates_more_gets_a_long_pair(theirs, clocked):
     commit(theirs, GO | {"shop.go": go_library(64), "shop_test.go": MANY_SIZES})
     commit(theirs, {"shop.go": go_library(640)})
-    result = gate(theirs, "--all", "--fail-on", "slower", "--metrics", "time,allocations")
-    assert [note["facts"] for note in result.json["findings"] if note["code"] == "N056"] == [{"results": 39, "measured": 41}], result.err
+    result = gate(theirs, "--all", "--fail-on", "slower", "--metrics", "time,allocations", "--explain")
+    assert re.findall(r"(BenchmarkSizes/\d+): [^\n\"]*1 long", result.out + result.err) == ["BenchmarkSizes/1"], result.out + result.err
 
 
 # An operation has a made-up time of 50 µs, so a long pair has 10,000. Under the tracer, it pretends to have time for only 6,000.

@@ -109,9 +109,38 @@ Step confirmation_step(const Observations& seen) {
   return total > done ? Step{.phase = Phase::confirming, .fresh_pairs = total - done} : Step{};
 }
 
-}  // namespace
+// Takes a benchmark whose long pairs disagree with the short ones. The step is `done` if they're put down to chance.
+Step step_after_disagreement(const Observations& seen, const LongRunCheck& check) {
+  const std::size_t taken = seen.long_runs.size();
+  if (taken < thresholds.max_long_pairs)
+    return {Phase::checking_long_runs, 0, std::min(taken, thresholds.max_long_pairs - taken)};
+  const bool has_ratios = seen.judged.scale == stats::Scale::ratio;
+  const SlowRunCount slow =
+      has_ratios ? count_slow_runs(seen.long_runs, check.short_change, far_slower_run) : SlowRunCount();
+  const bool do_most_disagree =
+      check.disagreeing * thresholds.max_long_pairs >= thresholds.min_disagreeing_long_pairs * taken;
+  if (do_most_disagree || slow.has_several_in_head_only()) return {Phase::switching_to_long};
+  if (slow.has_one_in_head_only() && taken < thresholds.long_pairs_after_slow_run)
+    return {Phase::checking_long_runs, 0, 2};
+  return {};
+}
 
-Step next_step(const Observations& seen) {
+bool is_clearly_slower(const Observations& seen) {
+  if (is_early_suspect(seen)) return large_change(seen) > 0;
+  return seen.judged.judgement.call == Call::suspect && !seen.fresh.empty() && is_clear(seen.judged, seen.fresh);
+}
+
+Step follow_up_of_slow_runs(const Observations& seen) {
+  constexpr std::size_t pairs_in_step = 8;
+  const bool are_tests_over = seen.suspects > 0;
+  if (are_tests_over || !seen.is_confirmable || !seen.is_gated || is_clearly_slower(seen) || is_slower_by_mean(seen) ||
+      !need_follow_up(seen.slow_runs, seen.are_pairs_cheap))
+    return {};
+  const bool has_next_look = seen.pairs < looks.back().pairs;
+  return {Phase::testing, has_next_look ? next_look(seen.pairs) - seen.pairs : pairs_in_step};
+}
+
+Step step_by_typical_pairs(const Observations& seen) {
   if (seen.pairs == 0) return {Phase::screening, 1};
   if (!seen.is_gated && !may_be_clear_change(seen)) return {};
   const bool is_early = is_early_suspect(seen);
@@ -132,10 +161,7 @@ Step next_step(const Observations& seen) {
         return {Phase::confirming_early, 0, 1, missing_early_pairs(seen)};
       if (seen.long_run_counts) return {testing, pairs - 1, 1};
     } else if (const LongRunCheck check = check_long_runs(seen); !check.agrees && !has_too_few_short_pairs) {
-      const std::size_t taken = seen.long_runs.size();
-      if (taken < thresholds.max_long_pairs)
-        return {Phase::checking_long_runs, 0, std::min(taken, thresholds.max_long_pairs - taken)};
-      if (check.disagreeing >= thresholds.min_disagreeing_long_pairs) return {Phase::switching_to_long};
+      if (const Step step = step_after_disagreement(seen, check); step.phase != Phase::done) return step;
     }
   }
   if (pairs > 0)
@@ -144,6 +170,19 @@ Step next_step(const Observations& seen) {
   if (!is_early || seen.pairs < thresholds.early_pairs) return confirmation_step(seen);
   if (early_confirmation(seen)) return {};
   return {.phase = Phase::confirming_early, .fresh_pairs = std::max<std::size_t>(missing_early_pairs(seen), 1)};
+}
+
+}  // namespace
+
+Step next_step(const Observations& seen) {
+  if (seen.has_slower_plain_pairs && seen.pairs > 0) return {Phase::switching_to_long};
+  if (is_slower_by_mean(seen) && seen.judged.judgement.call != Call::suspect) return {};
+  const Step step = step_by_typical_pairs(seen);
+  return step.phase == Phase::done ? follow_up_of_slow_runs(seen) : step;
+}
+
+bool is_slower_by_mean(const Observations& seen) {
+  return seen.is_confirmable && prove_slowdown(seen.slow_runs, seen.benchmarks);
 }
 
 std::optional<Judgement> judge_agreement(const Judged& judged, double slack) {
@@ -255,8 +294,7 @@ bool lacks_long_runs(const Observations& seen) {
   if (!seen.has_short_runs) return false;
   if (seen.long_runs.empty()) return true;
   const LongRunCheck check = check_long_runs(seen);
-  return !check.agrees && (seen.long_runs.size() < thresholds.max_long_pairs ||
-                           check.disagreeing >= thresholds.min_disagreeing_long_pairs);
+  return seen.has_slower_plain_pairs || (!check.agrees && step_after_disagreement(seen, check).phase != Phase::done);
 }
 
 double large_change(const Observations& seen) {

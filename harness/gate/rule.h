@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/gate/contrast.h"
+#include "harness/gate/slow_runs.h"
 
 namespace gate {
 
@@ -43,12 +44,12 @@ struct Thresholds {
   // The chance that a session calls any figure slower by accident, when it judges all pairs because time ran out.
   double pooled_error = 0.005;
 
-  // In a larger session, only one benchmark of each function is sure to get a long pair.
-  std::size_t max_benchmarks_with_long_pairs = 40;
   // A pair that's slower than the median by this many tolerances may have met a rare cost.
   double spike_in_tolerances = 3;
   // A single process may be unlucky, so long pairs have to keep disagreeing. Four also cover all code alignments.
   std::size_t max_long_pairs = 4, min_disagreeing_long_pairs = 3;
+  // If a single long pair is far slower, they go on up to this number, to see whether that happens again.
+  std::size_t long_pairs_after_slow_run = 12;
   // Single pairs differ by this much by chance, however small the tolerance is.
   double min_long_run_margin = 0.02;
   // A large change rarely has exactly the same size in short and long runs.
@@ -93,6 +94,9 @@ struct Observations {
   bool ends_if_pairs_agree = false;              // Four pairs may be enough (judge_agreement()).
   bool is_gated = true;                          // If not, only a clear change is worth more pairs.
   bool has_relative_differences = false;         // They're fractions, so they count like log ratios.
+  bool has_slower_plain_pairs = false;           // The long pairs are plain ones that have kept showing a slowdown.
+  SlowRuns slow_runs = {};                       // in the pairs that count, and in the confirmation's
+  bool are_pairs_cheap = false;                  // Dozens of them take only a few seconds.
 };
 
 enum class Phase {
@@ -124,6 +128,8 @@ std::optional<Judgement> judge_agreement(const Judged& judged, double slack);
 bool all_show_change(std::span<const double> differences, double tolerance);
 // Whether the figure will be called slower or faster if new pairs confirm it.
 bool looks_changed(const Observations& seen);
+// Whether slow runs make the benchmark slower, although its typical pair doesn't.
+bool is_slower_by_mean(const Observations& seen);
 // Whether a benchmark that was to go without a long pair needs one after all.
 bool calls_for_long_pair(const Observations& seen);
 // Returns the total number of pairs that the sequential test needs for its next decision.

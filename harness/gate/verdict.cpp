@@ -221,12 +221,38 @@ bool shows_no_change(const Evidence& e, const Verdict& v) {
   return latest.lo <= 0 && latest.hi >= 0 && latest.estimate < critical_from(v);
 }
 
+void apply_slow_runs(const Evidence& e, Verdict& v) {
+  const SlowRuns& runs = e.slow_runs;
+  const bool has_passed = v.verdict != VerdictKind::slower && v.verdict != VerdictKind::failed;
+  if (runs.pairs == 0 || !has_passed) return;
+  const std::string count = fmt::format("{} of {} runs of the new version {} far slower", runs.count.in_head,
+                                        runs.pairs, runs.count.in_head == 1 ? "was" : "were");
+  v.lacks_pairs = !e.is_slower_by_mean;
+  v.fresh_pairs.reset();
+  if (v.lacks_pairs) {
+    v.verdict = VerdictKind::unsure;
+    v.hi.reset();
+    v.confirmed.reset();
+    v.note = joined(count + ", and time ran out before more could settle it; allow more time", e.remark);
+    return;
+  }
+  v.verdict = VerdictKind::slower;
+  v.severity = severity(runs.change, v);
+  v.confirmed = true;
+  v.base_median = runs.base_mean, v.head_median = runs.head_mean;
+  v.lo = runs.lo, v.change = runs.change, v.hi = runs.hi;
+  v.error = confirmation_error;
+  v.p = 1 / runs.evidence;
+  v.note = joined("judged by the mean, because " + count, e.remark);
+}
+
 }  // namespace
 
 bool is_open_to_counts(const Evidence& e, const Policy& policy, Date today) {
   const Verdict v = decide(e, policy, today);
   return v.series.kind == MetricKind::time && v.verdict == VerdictKind::unsure && !e.lacks_long_run &&
-         v.pairs >= std::int64_t(looks.front().pairs) && may_be_slower(v) && shows_no_change(e, v);
+         e.slow_runs.pairs == 0 && v.pairs >= std::int64_t(looks.front().pairs) && may_be_slower(v) &&
+         shows_no_change(e, v);
 }
 
 Verdict verdict_of(const Contrast& c, const Judged& judged, double tolerance) {
@@ -366,6 +392,7 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
                                                              : "time ran out, but its pairs so far prove the change",
                     e.remark);
   }
+  apply_slow_runs(e, v);
   apply_policy(policy, today, v);
   if (e.lacks_long_run && (v.verdict == VerdictKind::same || v.verdict == VerdictKind::faster)) {
     v.note = joined(
@@ -391,6 +418,9 @@ void fail_if_nothing_was_measured(std::span<Verdict> verdicts) {
   if (std::ranges::any_of(verdicts, [](const Verdict& v) { return v.pairs > 0; })) return;
   for (Verdict& v : verdicts) {
     if (v.unmeasured == Unmeasured::failed_in_both) v.verdict = VerdictKind::failed;
+    const bool is_unreadable = v.verdict == VerdictKind::skipped && v.unmeasured == Unmeasured::not_counted &&
+                               v.series.primary && v.series.mode == Mode::time;
+    if (is_unreadable) v.verdict = VerdictKind::unsure;
   }
 }
 

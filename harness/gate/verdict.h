@@ -8,6 +8,7 @@
 
 #include "harness/config/policy.h"
 #include "harness/gate/contrast.h"
+#include "harness/gate/slow_runs.h"
 #include "harness/model/model.h"
 
 namespace gate {
@@ -51,6 +52,8 @@ struct Evidence {
   std::string long_run_contradiction = {};          // how unfinished long runs contradict a slowdown, if they do
   std::size_t far_slower_pairs = 0;                 // time ran out, but so many pairs prove a slowdown (rule.h)
   bool lacks_pairs = false;                         // time ran out before it was settled
+  SlowRuns slow_runs = {};                          // only if they decide the verdict, or forbid a pass
+  bool is_slower_by_mean = false;
 };
 
 // Whether instruction counts may decide the verdict: the times show no change, but could hide a slowdown. If the times
@@ -60,7 +63,7 @@ bool is_open_to_counts(const Evidence& evidence, const harness::Policy& policy, 
 harness::Verdict decide(const Evidence& evidence, const harness::Policy& policy, harness::Date today);
 
 // Takes all verdicts of a session. If nothing was measured, benchmarks that fail in both versions count as failed, not
-// as skipped, so that no gate passes without a measurement.
+// as skipped, and those with unreadable results as unsure, so that no gate passes without a measurement.
 void fail_if_nothing_was_measured(std::span<harness::Verdict> verdicts);
 
 // The steps of decide():

@@ -231,7 +231,9 @@ Checkout Repository::resolve(const std::string& ref) {
   return found;
 }
 
-DefaultBase Repository::default_base() { return harness::default_base(root_, is_changed(root_, store_)); }
+DefaultBase Repository::default_base(bool ignores_uncommitted) {
+  return harness::default_base(root_, !ignores_uncommitted && is_changed(root_, store_));
+}
 
 std::string Repository::newest_tag(const std::string& pattern, const std::string& commit) {
   const ShellResult tag = git("describe --tags --abbrev=0 --match " + quoted(pattern) + " " + commit, root_);

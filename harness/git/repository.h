@@ -53,7 +53,7 @@ class Repository {
   // clones. Builds depend on them.
   const std::string& conversions() const { return conversions_; }
   // What to compare with when nothing was given.
-  DefaultBase default_base();
+  DefaultBase default_base(bool ignores_uncommitted = false);
   // The newest tag in the history of `commit` that matches the pattern; "" where there is none.
   std::string newest_tag(const std::string& pattern, const std::string& commit);
   // The text of a file of that tree, by its path from the folder the repository was opened with; nothing where absent.

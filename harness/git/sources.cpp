@@ -202,6 +202,14 @@ std::vector<std::string> changed_sources(const std::string& folder, const std::s
   return files;
 }
 
+std::vector<std::string> added_sources(const std::string& folder, const std::string& store) {
+  std::vector<std::string> files;
+  for (const std::string& entry : split_at_nul(changes(folder, store).output)) {
+    if (entry[0] == '?' || entry[0] == 'A' || entry[1] == 'A') files.push_back(entry.substr(3));
+  }
+  return files;
+}
+
 std::vector<std::string> only_new_files(const std::string& folder, const std::string& store) {
   std::vector<std::string> files;
   for (const std::string& entry : split_at_nul(changes(folder, store).output)) {

@@ -34,6 +34,9 @@ bool is_changed(const std::string& folder, const std::string& store);
 // Returns the paths that make is_changed() true.
 std::vector<std::string> changed_sources(const std::string& folder, const std::string& store);
 
+// Returns those of them that the commit doesn't have.
+std::vector<std::string> added_sources(const std::string& folder, const std::string& store);
+
 // The files that git does not know, if the work tree differs from its commit by nothing else: a benchmark may have
 // written them.
 std::vector<std::string> only_new_files(const std::string& folder, const std::string& store);

@@ -10,6 +10,7 @@
 #include "harness/impact/trapped_arm.h"
 #include "harness/pairing/groups.h"
 #include "harness/pairing/parallel_for_each.h"
+#include "harness/pairing/plain_pair.h"
 #include "harness/text/step_listener.h"
 
 namespace harness {
@@ -20,7 +21,7 @@ Task probe_task(const Task& task, const Arm& arm) {
   run.base = task.head;
   run.base_arm = &arm;
   run.head_arm = nullptr;
-  run.min_time_s = run.measured_s = arm.suite.long_run_s;
+  run.min_time_s = run.measured_s = usual_plain_run_s(arm);
   run.is_plain = true;
   return run;
 }

@@ -10,8 +10,6 @@
 
 namespace harness {
 
-inline constexpr double trial_s = 0.5;  // A trial's length: the default of SuiteSpec::long_run_s.
-
 struct ProbeCandidate {
   const Task* task;
   std::set<std::string> altered;  // mangled names of the changed functions that the benchmark may reach

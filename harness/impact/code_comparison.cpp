@@ -90,7 +90,8 @@ CodeImpact CodeComparison::of(const Task& task, const std::set<std::string>& unr
       return {.is_unchanged = is_unchanged,
               .commented = std::move(commented),
               .changed = std::move(*functions),
-              .missing_trial = is_unchanged ? missing_trial(true) : MissingTrial::none};
+              .missing_trial = is_unchanged ? missing_trial(true) : MissingTrial::none,
+              .loads_changed_functions = true};
     }
     impact.runs_change_earlier = true;
     // Another benchmark of the same process may have run the change.

@@ -33,6 +33,7 @@ struct CodeImpact {
   MissingTrial missing_trial = MissingTrial::none;  // `is_unchanged` only holds if this trial agrees.
   bool runs_change_earlier = false;  // A script's changed function ran in the same process, before the benchmark began.
   std::string doubtful_file = {};    // the file that `doubt` is about, if any
+  bool loads_changed_functions = false;  // A script's benchmark loads them, whether or not it runs them.
 
   bool is_proven_unchanged() const { return is_unchanged && missing_trial == MissingTrial::none; }
 };

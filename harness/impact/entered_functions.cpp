@@ -22,6 +22,7 @@
 #include "harness/git/source_functions.h"
 #include "harness/impact/executed_functions.h"
 #include "harness/pairing/pairs.h"
+#include "harness/pairing/plain_pair.h"
 #include "harness/process/machine/machine.h"
 #include "harness/process/machine/machine_queue.h"
 #include "harness/process/starting/started_program.h"
@@ -141,8 +142,8 @@ std::optional<FunctionNameSet> entered_machine_code(const Arm& arm, const Benchm
 }
 
 LaunchRequest long_watched_request(const Task& task) {
-  LaunchRequest request = watched_request(*task.head_arm, task.head, task.head_arm->suite.long_run_s);
-  request.is_plain = true;
+  LaunchRequest request = watched_request(*task.head_arm, task.head, 0);
+  ask_for_full_length(*task.head_arm, request);
   return request;
 }
 
@@ -174,7 +175,7 @@ std::vector<std::string> functions_no_longer_entered(const Task& task, const Ver
     constexpr double brief_s = 0.01;
     before = entered_machine_code(*task.base_arm, task.base, brief_s, ProjectFunctions(*base.footprints));
     if (before) {
-      now = entered_machine_code(*task.head_arm, task.head, task.head_arm->suite.long_run_s,
+      now = entered_machine_code(*task.head_arm, task.head, usual_plain_run_s(*task.head_arm),
                                  ProjectFunctions(*head.footprints));
     }
   }

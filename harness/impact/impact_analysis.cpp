@@ -23,8 +23,8 @@
 #include "harness/impact/trapped_arm.h"
 #include "harness/impact/trial_plan.h"
 #include "harness/model/notices.h"
-#include "harness/model/warm_up.h"
 #include "harness/pairing/benchmark_function.h"
+#include "harness/pairing/plain_pair.h"
 #include "harness/process/adapter.h"
 #include "harness/process/language.h"
 #include "harness/text/step_listener.h"
@@ -35,7 +35,7 @@
 namespace harness {
 namespace {
 
-// Before a benchmark of two commits is skipped, it runs once for as long as its long pair would, because it may only
+// Before a benchmark of two commits is skipped, it runs once for as long as a plain run would, because it may only
 // reach a changed file or function late, say when a buffer is full. One version is enough: two runs only diverge at a
 // difference.
 
@@ -114,7 +114,6 @@ class FullTrials {
     std::map<std::tuple<std::pair<const Arm*, std::string>, bool, std::optional<std::set<std::string>>>, std::size_t>
         groups;
     std::vector<TrialPlan::Candidate> all;
-    std::set<BenchmarkFunction> functions;
     for (const TrialCandidate& candidate : candidates_) {
       const Task& task = *candidate.task;
       const std::string& suite = task.head_arm->suite.name;
@@ -124,14 +123,8 @@ class FullTrials {
                      .family = suite + '\n' + benchmark_function(task).second,
                      .group = group.first->second,
                      .reaches_change = !candidate.impact->is_unchanged,
-                     .start_cost = task.head_arm->listing.start_s / std::max(task.head_arm->suite.long_run_s, 0.1),
+                     .start_cost = task.head_arm->listing.start_s / std::max(usual_plain_run_s(*task.head_arm), 0.1),
                      .is_slow = task.head.about_s > gate::thresholds.short_run_s});
-      // Without a long pair, the four pairs of a sweep take less time than a trial.
-      const SuiteSpec& spec = task.base_arm->suite;
-      if (!functions.insert(benchmark_function(task)).second && stays_in_step(spec.kind) &&
-          warm_up_per_benchmark_s(task.base_arm->listing.lane) == 0 && !spec.has_explicit_long_run &&
-          candidates_.size() > gate::thresholds.max_benchmarks_with_long_pairs)
-        all.back().measuring_cost = 0.8;
     }
     return all;
   }
@@ -265,6 +258,8 @@ std::size_t probe_existing_builds(std::span<TrialCandidate> candidates, Tools& t
 }  // namespace
 
 void ImpactAnalysis::take(const Task& task) {
+  const CodeImpact& impact = reached_.at(key_of(task));
+  skipped_.push_back({task, impact.altered.has_value() || impact.loads_changed_functions});
   evidence_.push_back({.contrast = {series_of(task.base, task.base_arm->listing.lane), {}, {}},
                        .tolerance = tolerance_,
                        .runs_unchanged_code = true});
@@ -273,7 +268,7 @@ void ImpactAnalysis::take(const Task& task) {
   if (base == nullptr || head == nullptr || code_->folders()[0] == code_->folders()[1]) return;
   const Footprint* const old_trial = base->known(*task.base_arm, task.base);
   if (old_trial != nullptr && reached_.at(key_of(task)).is_proven_unchanged() &&
-      task.head_arm->suite.long_run_s <= task.base_arm->suite.long_run_s)
+      has_equal_run_length(task.head_arm->suite, task.base_arm->suite))
     head->inherit(*task.head_arm, task.head, *old_trial);
   // Both versions behave alike, so a benchmark that skipped the full trial of one would skip the other's, too.
   for (const auto& [footprint, name] : {std::pair(base->known(*task.base_arm, task.base), task.base.suite_name),

@@ -17,6 +17,11 @@
 
 namespace harness {
 
+struct SkippedTask {
+  Task task;
+  bool can_reach_change = false;  // Only a trial has excused it, and after other benchmarks, it may do other work.
+};
+
 class ImpactAnalysis {
  public:
   explicit ImpactAnalysis(double tolerance) : tolerance_(tolerance) {}
@@ -35,6 +40,7 @@ class ImpactAnalysis {
 
   // Returns the evidence for all removed tasks.
   const std::vector<gate::Evidence>& evidence() const { return evidence_; }
+  const std::vector<SkippedTask>& skipped() const { return skipped_; }
   // Returns the demangled names of the changed functions that a task reaches.
   std::vector<std::string> changed_functions(const Task& task) const;
   // Whether changed_functions() are the only reason to measure the task.
@@ -53,6 +59,7 @@ class ImpactAnalysis {
   std::shared_ptr<CodeComparison> code_;
   std::map<const Arm*, Task> one_task_of_;  // by suite of the new version
   std::vector<gate::Evidence> evidence_;
+  std::vector<SkippedTask> skipped_;
   std::set<std::string> commented_;  // Tasks were removed although the comments of these files changed.
   std::map<std::pair<const Listing*, std::string>, CodeImpact> reached_;  // by head's suite and benchmark name
 };

@@ -33,7 +33,8 @@ bool TrialPlan::is_worth_trying(const Candidate& candidate) const {
   const Tally& suite = suites_.at(candidate.suite);
   const bool has_to_pay = (futile_trials_ >= free_futile_trials && futile_s_ >= free_futile_s) ||
                           (futile_trials_ >= free_futile_trials / 2 && futile_s_ >= max_free_futile_s);
-  const bool pays = candidate.measuring_cost * double(suite.spared) >= double(suite.spared + suite.futile);
+  constexpr double measuring_cost = 3;  // in trials; a plain pair alone takes as long as two
+  const bool pays = measuring_cost * double(suite.spared) >= double(suite.spared + suite.futile);
   return pays || !has_to_pay;
 }
 

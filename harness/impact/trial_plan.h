@@ -18,7 +18,6 @@ class TrialPlan {
     std::size_t group = 0;        // Only benchmarks of one group can run in the same process.
     bool reaches_change = false;  // It's less likely to be spared, so it comes later.
     double start_cost = 0;        // how many trials take as long as starting their process
-    double measuring_cost = 3;    // in trials; a long pair alone takes as long as two
     bool is_slow = false;         // Its calls are long, so its trial lasts longer than others.
   };
   using Batch = std::vector<std::size_t>;  // positions among the candidates

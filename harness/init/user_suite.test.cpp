@@ -247,27 +247,6 @@ TEST_F(UserSuites, CargoRunsDivanBenches) {
   EXPECT_EQ(recipe.remarks[0].find("the benchmarks are built without --features; "), 0U);
 }
 
-// The command line can override criterion's global times, but not those of a group.
-TEST_F(UserSuites, CriterionGroupsWithCustomTimesUseQuickMode) {
-  std::ofstream("Cargo.toml").flush();
-  fs::create_directory("benches");
-  write_script(
-      "# until the significance level has been reached\n"
-      "case $1 in\n"
-      "metadata) printf '{\"packages\": [{\"name\": \"a\", \"manifest_path\": \"%s/Cargo.toml\", \"targets\": [\n"
-      "  {\"name\": \"speed\", \"kind\": [\"bench\"], \"src_path\": \"%s/benches/speed.rs\"}]}]}' \"$PWD\" \"$PWD\";;\n"
-      "bench) printf '{\"target\":{\"kind\":[\"bench\"]},\"executable\":\"%s\"}\\n' \"$PWD/tool\";;\n"
-      "*) echo 'parse: benchmark';;\n"
-      "esac");
-  const auto command_for = [](const std::string& source) {
-    std::ofstream("benches/speed.rs") << "use criterion::*;\nfn bench(c: &mut Criterion) {\n" << source;
-    return recipe_with_fake_tool("cargo bench").suites.at(0).command;
-  };
-  const std::string global_times = "config = Criterion::default()\n  .measurement_time(TEN);\n";
-  EXPECT_EQ(command_for(global_times), "target/swarmperf/speed");
-  EXPECT_EQ(command_for("group.measurement_time(TEN);\n" + global_times), "target/swarmperf/speed --quick");
-}
-
 TEST_F(UserSuites, CratesOutsideOfTheWorkspaceAreBuiltToo) {
   for (const fs::path folder : {".", "bench"}) {
     fs::create_directories(folder / "benches");

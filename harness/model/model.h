@@ -179,6 +179,8 @@ struct Launch {
   std::string printed_errors = {};
   // If several processes with different code alignments make up the launch, the typical value of each. Not stored.
   std::vector<double> values_by_alignment = {};
+  // Whether it failed although the suite ended well and reported no error. Not stored.
+  bool has_unreadable_results = false;
 };
 
 // Whether the launch succeeded and is stored, but doesn't count.

@@ -17,7 +17,7 @@ constexpr double search_factor = 1.3;
 }  // namespace
 
 bool has_plain_run(const Task& usual) {
-  if (is_server(usual)) return true;
+  if (is_server(usual)) return !measures_first_load(usual);
   const bool has_own_metric =
       !usual.judged_metric.empty() || std::ranges::any_of(usual.base.metrics, &MetricInfo::primary);
   return !is_whole_program(usual.base_arm->suite.kind) && usual.operation_s > 0 && !usual.seen && !has_own_metric;

@@ -33,6 +33,7 @@ void ask_for_equal_calls(const Task& task, double seconds, double max_ratio, Lau
   constexpr double max_calls = 1e9;  // Go and Google Benchmark stop there, too.
   const auto [base_call_s, time_ratio, takes_number] = *task.equal_calls;
   const double shortening = std::min(1.0, max_ratio / time_ratio);
+  request.own_length_limit_s = 0;
   request.min_time_s *= shortening * (request.is_head ? time_ratio : 1);
   if (!takes_number) return;
   request.iterations = std::llround(std::clamp(shortening * seconds / base_call_s, 1.0, max_calls));

@@ -40,7 +40,7 @@ bool is_declared_sweep(const Task& task) {
 }
 
 bool can_be_grouped(const Task& task) {
-  if (is_server(task) || is_declared_sweep(task)) return !task.held_layouts;
+  if (is_server(task) || is_declared_sweep(task) || task.order) return !task.held_layouts;
   const bool takes_several =
       task.base_arm->listing.takes_several && (task.head_arm == nullptr || task.head_arm->listing.takes_several);
   return takes_several && is_worth_grouping(task) && task.pairing != Pairing::lockstep && !task.held_layouts &&
@@ -49,11 +49,13 @@ bool can_be_grouped(const Task& task) {
 
 // Whether one command line can run both tasks.
 bool can_share_launch(const Task& a, const Task& b) {
+  if (a.order || b.order) return a.order == b.order;
   if (runs_by_test_case(a) && test_case_of(a.base) != test_case_of(b.base)) return false;
   if (is_server(a)) {
     // One launch measures both clocks, but plain runs use different cores for each clock.
     const bool same_cores = a.is_plain == b.is_plain && (!a.is_plain || a.base.clock == b.base.clock);
-    return a.base_arm == b.base_arm && a.head_arm == b.head_arm && a.pairing == b.pairing && same_cores;
+    return a.base_arm == b.base_arm && a.head_arm == b.head_arm && a.pairing == b.pairing && same_cores &&
+           a.is_first_load == b.is_first_load;
   }
   const bool cores_match =
       (a.base.clock == wall_clock) == (b.base.clock == wall_clock) && fits_one_core(a) == fits_one_core(b);
@@ -88,7 +90,9 @@ void balance_groups(std::vector<std::vector<std::size_t>>& groups, std::vector<d
 
 }  // namespace
 
-bool is_indivisible(const Task& task) { return task.base_arm->listing.measures_all || runs_by_test_case(task); }
+bool is_indivisible(const Task& task) {
+  return task.base_arm->listing.measures_all || runs_by_test_case(task) || task.order;
+}
 
 std::size_t largest_group_of(const Task& task) {
   if (task.base_arm->listing.measures_all) return std::max(max_group_size, task.base_arm->listing.benchmarks.size());
@@ -112,7 +116,8 @@ std::vector<std::vector<std::size_t>> groups_of(std::span<const Task* const> tas
       for (group = 0; group < groups.size(); ++group) {
         const Task& first = *tasks[groups[group][0]];
         const bool has_time = is_indivisible(task) || lengths_s[group] + measured_s(task) <= max_length_s;
-        const bool has_room = task.base_arm->listing.measures_all || groups[group].size() < max_group_size;
+        const bool has_room =
+            task.base_arm->listing.measures_all || task.order || groups[group].size() < max_group_size;
         if (can_be_grouped(first) && can_share_launch(first, task) && has_room && has_time) break;
       }
     }

@@ -20,6 +20,7 @@
 #include "harness/pairing/long_slices.h"
 #include "harness/pairing/overlap.h"
 #include "harness/pairing/pairs.h"
+#include "harness/pairing/plain_pair.h"
 #include "harness/pairing/real_time_fallback.h"
 #include "harness/pairing/server_turns.h"
 #include "harness/pairing/short_slices.h"
@@ -46,6 +47,7 @@ constexpr double long_turn_s = 0.04, min_long_turns = 10;
 
 // Threaded work needs all cores. Single-threaded work on the wall clock is pinned, or it would migrate between cores.
 bool has_own_core(const Task& task, bool is_head) {
+  if (task.order) return false;
   const Benchmark& benchmark = is_head ? task.head : task.base;
   const Arm& arm = is_head ? *task.head_arm : *task.base_arm;
   return benchmark.clock != wall_clock || task.pairing == Pairing::twin ||
@@ -85,6 +87,7 @@ LaunchRequest request_for(std::span<const Task* const> tasks, bool is_head, int 
   request.compares_clocks = task.compares_clocks && task.is_plain;
   request.warms_up =
       std::ranges::any_of(tasks, needs_warm_up) && std::ranges::none_of(request.benchmarks, has_fixed_iterations);
+  if (task.order) ask_for_plain_run(tasks, is_head, request);
   ask_for_equal_calls(task, long_run_s(task), max_duration_ratio, request);
   // Use only a layout that LayoutDeck has assigned, because others may not be linked yet.
   if (task.held_layouts && !arm.suite.layouts.empty()) request.layout = (*task.held_layouts)[is_head];
@@ -396,7 +399,7 @@ std::vector<Launch> launch_alone_together(std::span<const Task* const> tasks, in
   const Outcome outcome =
       run(tapped_command(tap, prepared.command()), prepared.limits(), notifying_taps({tap}, meanwhile));
   const std::optional<double> stolen_fraction = contention.share(1e-9 * double(outcome.user_ns + outcome.system_ns));
-  std::vector<Launch> launches = prepared.finish_each(outcome);
+  std::vector<Launch> launches = without_predecessors(tasks, prepared.finish_each(outcome));
   // A browser doesn't wait for all processes that it starts, and their time would be attributed to other programs.
   if (is_browser_platform(arm.listing.lane)) return launches;
   for (Launch& launch : launches) launch.steal = stolen_fraction;
@@ -556,8 +559,8 @@ std::vector<std::array<Launch, 2>> launch_pair_together(std::span<const Task* co
   if (is_server(*tasks[0])) return launch_server_pair(tasks, core, random, meanwhile, taps);
   PairOfProcesses pair(tasks, core, random);
   pair.run(meanwhile, taps);
-  std::vector<Launch> base = pair.prepared(false).finish_each(pair.outcome(false)),
-                      head = pair.prepared(true).finish_each(pair.outcome(true));
+  std::vector<Launch> base = without_predecessors(tasks, pair.prepared(false).finish_each(pair.outcome(false))),
+                      head = without_predecessors(tasks, pair.prepared(true).finish_each(pair.outcome(true)));
   std::vector<std::array<Launch, 2>> pairs;
   for (std::size_t i = 0; i < tasks.size(); ++i)
     pair.label(pairs.emplace_back(std::array{std::move(base[i]), std::move(head[i])}));

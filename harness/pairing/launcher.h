@@ -55,6 +55,12 @@ struct CallCost {
   bool tool_counts_untimed = false;  // Both parts fill the time that the tool is asked for.
 };
 
+// The benchmarks that share a process in a plain run of a suite, in the order in which they run.
+struct SuiteOrder {
+  std::vector<std::array<Benchmark, 2>> benchmarks = {};  // base, head
+  bool is_single_threaded = true;                         // Each of them could share a core.
+};
+
 // A benchmark and its calibration. If there's nothing to compare, head is unused.
 struct Task {
   Benchmark base, head;
@@ -91,6 +97,11 @@ struct Task {
   std::string judged_metric = {};  // If set, this metric is judged instead of the primary one.
   std::optional<EqualCalls> equal_calls = {};
   CallCost call_cost = {};
+  std::size_t min_pairs =
+      0;  // A quick program gets more than the usual first pairs, to show a cost in some of its runs.
+  bool is_first_load = false;  // Only the first load after a server's start is measured.
+  // It's set for plain pairs (plain_pair.h). Their processes also run the benchmarks that come before this one.
+  std::shared_ptr<const SuiteOrder> order = {};
 };
 
 using Random = std::mt19937_64;

@@ -35,13 +35,6 @@ const Launch* failed_launch_of(const std::array<Launch, 2>& pair) {
 
 bool both_failed(const std::array<Launch, 2>& pair) { return !pair[0].failure.empty() && !pair[1].failure.empty(); }
 
-// Whether swarmperf has stopped the process, which was still working, at the suite's limit.
-bool was_stopped_at_limit(const Launch& launch, const Arm& arm) {
-  constexpr double nearly = 0.99;
-  if (launch.failure.empty() || launch.only_waited) return false;
-  return 1e-9 * double(launch.elapsed_ns) >= nearly * arm.suite.limit_s;
-}
-
 // Whether Google Benchmark itself finds out how many iterations fill the time.
 bool chooses_iterations(const Task& task) {
   return task.iterations == 0 && !task.is_plain && !task.cpu_shares && task.base_arm != nullptr &&
@@ -167,6 +160,7 @@ void add_pair(PairedTask& task, std::array<Launch, 2>& pair, std::size_t cores) 
     task.failure = failed->side + ": " + failed->failure;
     task.base_failure = failed->side == Side::base ? failed->failure : "";
     task.has_timed_out = has_base_timed_out && failed == &pair[0];
+    task.has_unreadable_results = pair[0].has_unreadable_results && pair[1].has_unreadable_results;
     if (pair[0].pairing == Pairing::alternate && !task.may_have_collided)
       task.common_failure = common_failure(task.task, pair[0], pair[1]);
     if (task.crashes[1] > task.crashes[0] + 1) {  // The old version may have crashed in this pair by chance.
@@ -334,6 +328,12 @@ bool take_rounds(std::span<PairedTask* const> tasks, Launcher& launcher, Random&
 }
 
 }  // namespace
+
+bool was_stopped_at_limit(const Launch& launch, const Arm& arm) {
+  constexpr double nearly = 0.99;
+  if (launch.failure.empty() || launch.only_waited) return false;
+  return 1e-9 * double(launch.elapsed_ns) >= nearly * arm.suite.limit_s;
+}
 
 bool take_pairs(std::span<PairedTask* const> tasks, Launcher& launcher, Random& random, Deadline deadline,
                 const OnPair& on_pair) {

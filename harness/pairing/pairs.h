@@ -38,6 +38,7 @@ struct PairedTask {
   std::string head_failure = {};                  // how head crashed last
   // swarmperf has stopped base at the suite's limit. It has stopped head, too, unless `base_failure` is set.
   bool has_timed_out = false;
+  bool has_unreadable_results = false;  // in both versions
 
   const std::string& name() const { return task.base.name; }
 };
@@ -64,6 +65,9 @@ using PairEvent = std::function<void(const PairedTask&, std::span<const Launch> 
 // Wraps `event` for take_pairs(). The arguments must outlive the result. No pair begins after `end`.
 OnPair progress_callback(std::span<PairedTask* const> tasks, const PairEvent& event, const Launcher* launcher = nullptr,
                          Deadline end = {});
+
+// Whether swarmperf has stopped the process, which was still working, at the suite's limit.
+bool was_stopped_at_limit(const Launch& launch, const Arm& arm);
 
 // Takes pairs until every task has as many as it wants or has failed. Returns false if the deadline came first. A
 // disturbed pair (overlap.h) is reported with the disturbance as its failure, and measured again. Once a quarter of the

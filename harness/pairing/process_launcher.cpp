@@ -9,7 +9,6 @@
 #include "harness/pairing/callgrind.h"
 #include "harness/pairing/counted.h"
 #include "harness/pairing/long_slices.h"
-#include "harness/pairing/predecessors.h"
 #include "harness/process/clocks/shared_core.h"
 
 namespace harness {
@@ -84,21 +83,6 @@ std::vector<Launch> launches_of_listing(std::span<const Task* const> tasks) {
   return launches;
 }
 
-std::array<Launch, 2> launch_after_predecessors(const Task& task, int core, Random& random,
-                                                const Meanwhile& meanwhile = {}, std::array<Tap*, 2> taps = {}) {
-  const std::vector<Task> tasks = with_predecessors(task);
-  std::vector<const Task*> group;
-  group.reserve(tasks.size());
-  for (const Task& each : tasks) group.push_back(&each);
-  return std::move(launch_pair_together(group, core, random, meanwhile, taps).back());
-}
-
-// Launches the pair again if the benchmark did next to nothing, because it needs the earlier ones of its suite.
-void repeat_if_empty(const Task& task, std::array<Launch, 2>& pair, int core, Random& random) {
-  if (needs_predecessors(*task.base_arm, task.base, pair[0]) || needs_predecessors(*task.head_arm, task.head, pair[1]))
-    pair = launch_after_predecessors(task, core, random);
-}
-
 }  // namespace
 
 Listing ProcessLauncher::list(const SuiteSpec& suite, const std::vector<std::string>& lane_arguments) {
@@ -127,12 +111,7 @@ Launch ProcessLauncher::alone(const Task& task, std::int64_t round, Random& rand
 
 std::array<Launch, 2> ProcessLauncher::pair(const Task& task, std::int64_t round, Random& random,
                                             const Meanwhile& meanwhile) {
-  const bool is_known = is_known_to_need_predecessors(task);
-  std::array<Launch, 2> pair = is_known ? launch_after_predecessors(task, core_, random, meanwhile)
-                                        : launch_pair(task, round, core_, random, meanwhile);
-  if (!is_known) repeat_if_empty(task, pair, core_, random);
-  for (Launch& launch : pair) launch.round = round;
-  return pair;
+  return launch_pair(task, round, core_, random, meanwhile);
 }
 
 std::vector<Launch> ProcessLauncher::alone_together(std::span<const Task* const> tasks, Random& random) {
@@ -142,25 +121,13 @@ std::vector<Launch> ProcessLauncher::alone_together(std::span<const Task* const>
 
 std::vector<std::array<Launch, 2>> ProcessLauncher::pair_together(std::span<const Task* const> tasks, Random& random,
                                                                   const Meanwhile& meanwhile) {
-  std::vector<std::array<Launch, 2>> pairs = launch_pair_together(tasks, core_, random, meanwhile);
-  for (std::size_t i = 0; i < tasks.size(); ++i) {
-    // Its time in a random order may be neither that of the whole suite, nor suspiciously short.
-    if (is_known_to_need_predecessors(*tasks[i])) {
-      pairs[i] = launch_after_predecessors(*tasks[i], core_, random);
-    } else {
-      repeat_if_empty(*tasks[i], pairs[i], core_, random);
-    }
-  }
-  return pairs;
+  return launch_pair_together(tasks, core_, random, meanwhile);
 }
 
 std::vector<Launch> ProcessLauncher::watched(const Task& task, std::int64_t round, Random& random,
                                              std::array<Tap*, 2> taps) {
   if (task.head_arm == nullptr) return {launch_alone(task, round, core_, random, {}, taps[0])};
-  std::array<Launch, 2> both = is_known_to_need_predecessors(task)
-                                   ? launch_after_predecessors(task, core_, random, {}, taps)
-                                   : launch_pair(task, round, core_, random, {}, taps);
-  for (Launch& launch : both) launch.round = round;
+  std::array<Launch, 2> both = launch_pair(task, round, core_, random, {}, taps);
   return {std::make_move_iterator(both.begin()), std::make_move_iterator(both.end())};
 }
 

@@ -63,6 +63,7 @@ struct ServerRun {
   Launch launch = {};  // without samples
   std::vector<ServerTurn> turns = {};
   std::optional<Traffic> traffic = {};
+  ServerTurn first_load = {};
   bool is_steady = true, listens_beyond_loopback = false, ignores_children = false;
   double total_cpu_s = 0;  // This includes the server and all its loads.
 
@@ -88,15 +89,14 @@ class ServerSchedule {
     for_each_run([&](ServerRun& run) { start(run, same_seed); });
     if (meanwhile) meanwhile();
     for_each_run([&](ServerRun& run) { run.server->wait_until_ready(); });
-    for_each_run([&](ServerRun& run) { run.traffic = run.server->count_traffic(run.load, cores_.load); });
-    warm_up();
-    const std::chrono::duration<double> setup = std::chrono::steady_clock::now() - steady_start;
-    double wanted_s = server_measuring_s(setup.count() / double(runs_.size()));
-    if (task_.is_plain) wanted_s = std::max({wanted_s, task_.min_time_s, min_server_plain_run_s});
-    while (take_turns() && (time_under_load_s_ < wanted_s ||
-                            (rounds_ < min_server_turns && time_under_load_s_ < time_limit_for_min_turns_s)))
-      continue;
+    if (measures_first_load(task_)) {
+      for_each_run([](ServerRun& run) { run.server->finish_starting(); });
+      take_turns();
+    } else {
+      measure_later_loads(steady_start);
+    }
     for_each_run([&](ServerRun& run) {
+      run.first_load = run.server->first_load().value_or(ServerTurn());
       run.launch.peak_rss_bytes = run.server->peak_memory_bytes();
       run.launch.user_ns = run.server->usage().cpu_ns;
       run.total_cpu_s += 1e-9 * double(run.launch.user_ns);
@@ -113,6 +113,17 @@ class ServerSchedule {
   }
 
  private:
+  void measure_later_loads(std::chrono::steady_clock::time_point start) {
+    for_each_run([&](ServerRun& run) { run.traffic = run.server->count_traffic(run.load, cores_.load); });
+    warm_up();
+    const std::chrono::duration<double> setup = std::chrono::steady_clock::now() - start;
+    double wanted_s = server_measuring_s(setup.count() / double(runs_.size()));
+    if (task_.is_plain) wanted_s = std::max({wanted_s, task_.min_time_s, min_server_plain_run_s});
+    while (take_turns() && (time_under_load_s_ < wanted_s ||
+                            (rounds_ < min_server_turns && time_under_load_s_ < time_limit_for_min_turns_s)))
+      continue;
+  }
+
   // Applies `step` to each server that hasn't failed, and returns how many servers are left.
   std::size_t for_each_run(const std::function<void(ServerRun&)>& step) {
     std::size_t left = 0;
@@ -229,14 +240,18 @@ Launch launch_of_server(const ServerRun& run, const Benchmark& benchmark, std::i
   if (const std::optional<Traffic>& traffic = run.traffic) {
     add(server_metrics::request_bytes, MetricKind::bytes, double(traffic->request_bytes) / double(traffic->requests));
     add(server_metrics::response_bytes, MetricKind::bytes, double(traffic->response_bytes) / double(traffic->requests));
-    add(server_metrics::first_load_cpu_ms, MetricKind::count, 1000 * traffic->server_cpu_s);
   }
-  double load_cpu_s = 0, wall_s = 0;
+  double load_cpu_s = 0, wall_s = 0, cpu_s = 0;
   for (const ServerTurn& turn : run.turns) {
     launch.batches.push_back(turn.when);
     load_cpu_s += turn.load_cpu_s;
     wall_s += turn.wall_s;
+    cpu_s += turn.cpu_s;
   }
+  const bool is_wall = benchmark.clock == wall_clock;
+  add(server_metrics::first_load_ms, MetricKind::count,
+      1000 * (is_wall ? run.first_load.wall_s : run.first_load.cpu_s));
+  add(server_metrics::later_load_ms, MetricKind::count, 1000 * (is_wall ? wall_s : cpu_s) / double(run.turns.size()));
   add(server_metrics::load_cpu_share, MetricKind::share, load_cpu_s / wall_s);
   if (!run.is_steady) add(unsteady_times, MetricKind::count, 1);
   if (run.listens_beyond_loopback) add(server_metrics::listens_beyond_loopback, MetricKind::count, 1);
@@ -286,8 +301,10 @@ std::vector<std::array<Launch, 2>> launch_one_load(std::span<const Task* const> 
   std::vector<std::array<Launch, 2>> launches(tasks.size());
   for (std::size_t i = 0; i < tasks.size(); ++i) {
     for (const ServerRun* run : order) {
-      launches[i][run->is_head] =
+      Launch& launch = launches[i][run->is_head];
+      launch =
           launch_of_server(*run, run->is_head ? tasks[i]->head : tasks[i]->base, std::ssize(tasks), first.is_plain);
+      if (first.is_first_load) launch.peak_rss_bytes = 0;  // The later loads have a row for it.
     }
   }
   return launches;
@@ -323,9 +340,13 @@ double server_measuring_s(double setup_s) {
   return std::clamp(setup_s / 2, min_s, max_s);
 }
 
+bool measures_first_load(const Task& task) {
+  return is_server(task) && (task.is_first_load || measures_first_runs(task.base_arm->suite));
+}
+
 bool shares_server_launch(const Task& a, const Task& b) {
-  return is_server(a) && a.base_arm == b.base_arm && a.head_arm == b.head_arm && a.pairing == b.pairing &&
-         !a.is_plain && !b.is_plain && load_for_version(a, true) == load_for_version(b, true);
+  return is_server(a) && a.is_first_load == b.is_first_load && a.base_arm == b.base_arm && a.head_arm == b.head_arm &&
+         a.pairing == b.pairing && !a.is_plain && !b.is_plain && load_for_version(a, true) == load_for_version(b, true);
 }
 
 bool is_warmed_up(std::span<const double> cpu_s) {

@@ -14,8 +14,9 @@ namespace harness {
 // A server's launches have these metrics in addition to their time. They aren't judged.
 namespace server_metrics {
 inline constexpr std::string_view request_bytes = "request_bytes", response_bytes = "response_bytes";  // if known
-inline constexpr std::string_view load_cpu_share = "load_cpu_share";        // the load's CPU time over its wall time
-inline constexpr std::string_view first_load_cpu_ms = "first_load_cpu_ms";  // the server's, if known
+inline constexpr std::string_view load_cpu_share = "load_cpu_share";  // the load's CPU time over its wall time
+// These are by the benchmark's clock.
+inline constexpr std::string_view first_load_ms = "first_load_ms", later_load_ms = "later_load_ms";
 // These two metrics are only present if they apply.
 inline constexpr std::string_view listens_beyond_loopback = "listens_beyond_loopback";
 inline constexpr std::string_view ignores_children = "ignores_children";
@@ -28,6 +29,9 @@ double server_measuring_s(double setup_s);
 inline bool is_server(const Task& task) {
   return task.base_arm != nullptr && task.base_arm->suite.kind == SuiteKind::server;
 }
+
+// Whether the server is measured from its start, without a warm-up.
+bool measures_first_load(const Task& task);
 
 // Whether both tasks are short pairs of one server under one load, so that one launch measures both.
 bool shares_server_launch(const Task& a, const Task& b);

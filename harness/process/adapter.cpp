@@ -10,6 +10,7 @@
 #include <set>
 #include <sstream>
 
+#include "harness/formats/format.h"
 #include "harness/process/clocks/shared_core.h"
 #include "harness/process/errors/last_words.h"
 #include "harness/process/language.h"
@@ -96,7 +97,11 @@ std::vector<Sample> results_for(const Adapter& adapter, const AdapterRequest& re
   }
   AdapterRequest subset = request;
   subset.benchmarks = {benchmarks.begin(), benchmarks.end()};
-  return adapter.read(subset, outcome);
+  try {
+    return adapter.read(subset, outcome);
+  } catch (const BadFormat& error) {
+    throw UnreadableResults(error.what());
+  }
 }
 
 Command suite_command(const SuiteSpec& suite) {
@@ -346,7 +351,7 @@ std::vector<Sample> adapted_samples(const Adapter& adapter, const AdapterRequest
       adapted.series.primary = adapted.series.judged = is_first;
       is_first = false;
     }
-    if (is_first) throw std::runtime_error("the suite did not report " + b.suite_name);
+    if (is_first) throw UnreadableResults("the suite did not report " + b.suite_name);
   }
   return samples;
 }

@@ -34,6 +34,8 @@ struct AdapterRequest {
   bool has_long_run = false;  // a longer plain run follows, so this one may quieten the runtime's background work
   std::int64_t calls = 0;     // If the tool takes a number of calls, this replaces `seconds`.
   std::vector<std::string> left_out = {};  // A listing skips these, because they've failed (Adapter::failed).
+  // If it's positive, each benchmark runs for as long as the tool would run it: at least `seconds`, and at most this.
+  double own_length_limit_s = 0;
 };
 
 // The versions of a tool that are known to work (docs/formats.md). Error messages point out if a different version is
@@ -48,6 +50,11 @@ std::string why_untested(const TestedVersions& tested, const std::string& versio
 
 // Thrown by Adapter::read if the suite skips a benchmark. The message is the suite's reason.
 struct SkippedBenchmark : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
+// Thrown by adapted_samples() if the tool ended well, but its results lack a benchmark, or have an unknown format.
+struct UnreadableResults : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 

@@ -50,6 +50,8 @@ struct BenchmarkTool {
 
   // The package that a Python environment needs for this tool, and the arguments with which Python starts it.
   std::string_view python_package = {}, python_arguments = {};
+
+  bool isolates_benchmarks = false;  // Each benchmark gets a process of its own, so their order doesn't matter.
 };
 
 // The syntax of a benchmark declaration, which is used to search a diff for new benchmarks.

@@ -289,6 +289,13 @@ Listing own_listing(const SuiteSpec& suite, const std::vector<std::string>& lane
   return listing;
 }
 
+std::string min_time_text(const SuiteSpec& suite, const LaunchRequest& request) {
+  if (request.told_by_time) return fmt::format("{}x", request.iterations);
+  if (request.own_length_limit_s > 0)
+    return own_min_time(suite.command, request.min_time_s, request.own_length_limit_s);
+  return fmt::format("{:.6f}", request.min_time_s);
+}
+
 // Returns one file on each line, or "" if a benchmark doesn't name its source.
 std::string declaring_files(const std::vector<Benchmark>& benchmarks) {
   std::set<std::string> files;
@@ -300,7 +307,11 @@ std::string declaring_files(const std::vector<Benchmark>& benchmarks) {
 
 Listing list_suite(const SuiteSpec& suite, const std::vector<std::string>& lane_arguments) {
   Listing listing = own_listing(suite, lane_arguments);
-  for (Benchmark& b : listing.benchmarks) b.name = suite.prefix + without_own_folder(b.name, suite.folder);
+  for (Benchmark& b : listing.benchmarks) {
+    b.name = suite.prefix + without_own_folder(b.name, suite.folder);
+    const bool is_named_after_suite = b.name.find(first_run_suffix) != std::string::npos;
+    if (measures_first_runs(suite) && !is_named_after_suite) b.name += first_run_suffix;
+  }
   return listing;
 }
 
@@ -328,7 +339,8 @@ PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, L
   command_.measured = true;
   command_.added["SWARMPERF_PADDING"] = std::string(request_.seed % max_padding_bytes, 'x');
   if (request_.same_seed) set_hash_seeds(command_, *request_.same_seed);
-  const bool shares_by_clock = shares_core_by_clock(request_) || (request_.compares_clocks && listing.loads_libraries);
+  const bool shares_by_clock = shares_core_by_clock(request_) || request_.leaves_out_waiting ||
+                               (request_.compares_clocks && listing.loads_libraries);
   const bool moves_heap = request_.same_seed && listing.loads_libraries;
   if (shares_by_clock || request_.compares_clocks || moves_heap || suite.kind != SuiteKind::benchmark)
     folder_ = std::make_unique<const TemporaryFolder>();
@@ -352,14 +364,15 @@ PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, L
         std::make_unique<const AdapterRequest>(AdapterRequest{.benchmarks = request_.benchmarks,
                                                               .seconds = request_.min_time_s * double(request_.batches),
                                                               .repetitions = request_.batches,
-                                                              .shares_core = shares_by_clock,
+                                                              .shares_core = shares_core_by_clock(request_),
                                                               .seed = request_.same_seed,
                                                               .is_head = request_.is_head,
                                                               .answer = folder_->path + "/answer",
                                                               .all = listing.benchmarks,
                                                               .is_plain = request_.is_plain,
                                                               .has_long_run = request_.has_long_run,
-                                                              .calls = request_.iterations});
+                                                              .calls = request_.iterations,
+                                                              .own_length_limit_s = request_.own_length_limit_s});
     command_.output = Command::Keep::whole;
     command_.added["SWARMPERF_LIMIT_S"] =
         fmt::format("{:.0f}", std::min(suite.limit_s, 1e9));  // Hooks end a warm-up in time.
@@ -382,9 +395,7 @@ PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, L
     command_.arguments.push_back(fmt::format("--iterations={}", request_.iterations));
     command_.arguments.push_back(fmt::format("--batches={}", request_.batches));
   } else {
-    command_.arguments.push_back(request_.told_by_time
-                                     ? fmt::format("--benchmark_min_time={}x", request_.iterations)
-                                     : fmt::format("--benchmark_min_time={:.6f}", request_.min_time_s));
+    command_.arguments.push_back("--benchmark_min_time=" + min_time_text(suite, request_));
     command_.arguments.push_back(fmt::format("--benchmark_repetitions={}", request_.batches));
     // Versions before 1.7 would refuse the flag, but ignore the variable.
     if (request_.warms_up) command_.added["BENCHMARK_MIN_WARMUP_TIME"] = "0.00002";
@@ -423,7 +434,10 @@ void PreparedLaunch::run_after(const PreparedLaunch& other) {
   if (other.folder_) save_result_file(other.suite_, other.folder_->path);
 }
 
-Limits PreparedLaunch::limits() const { return {suite_.limit_s, out_file_, max_result_bytes, {}, suite_.limit_from}; }
+Limits PreparedLaunch::limits() const {
+  const std::size_t runs = request_.is_in_suite_order && !listing_.measures_all ? request_.benchmarks.size() : 1;
+  return {double(runs) * suite_.limit_s, out_file_, max_result_bytes, {}, suite_.limit_from};
+}
 
 Launch PreparedLaunch::without_results(const Outcome& outcome) const {
   Launch launch;
@@ -485,6 +499,7 @@ void PreparedLaunch::read_all(const Outcome& outcome, std::span<const Benchmark>
   if (is_whole_program(suite_.kind)) {
     launch.failure = ended;
     if (ended.empty()) read_program(outcome, benchmarks, launch);
+    launch.has_unreadable_results = ended.empty() && !launch.failure.empty();
     return;
   }
   if (question_) {
@@ -494,6 +509,9 @@ void PreparedLaunch::read_all(const Outcome& outcome, std::span<const Benchmark>
     } catch (const SkippedBenchmark& skipped) {
       launch.failure = skipped.what();
       launch.skipped = true;
+    } catch (const UnreadableResults& error) {
+      launch.failure = error.what();
+      launch.has_unreadable_results = true;
     } catch (const std::runtime_error& error) {
       launch.failure = error.what();
     }
@@ -506,6 +524,7 @@ void PreparedLaunch::read_all(const Outcome& outcome, std::span<const Benchmark>
   if (outcome.exit == 0 && whole_file(out_file_).value_or("").empty()) {
     const std::string said = last_words(outcome.errors);
     launch.failure = said.empty() ? "it wrote no results" : "it wrote no results; its last message: " + said;
+    launch.has_unreadable_results = true;
     return;
   }
   try {
@@ -517,6 +536,7 @@ void PreparedLaunch::read_all(const Outcome& outcome, std::span<const Benchmark>
     launch.skipped = error.is_skip && ended.empty();
   } catch (const std::exception& error) {
     launch.failure = ended.empty() ? error.what() : ended;
+    launch.has_unreadable_results = ended.empty();
   }
 }
 

@@ -112,9 +112,9 @@ struct SuiteSpec {
   PrintedNumbers numbers = {};
   std::string prefix = {};   // added to the stored names of its benchmarks
   std::string prepare = {};  // a shell command that runs before each process, untimed
-  double long_run_s = 0.5;   // how long a plain run of a benchmark lasts, so that it includes rare costs
+  double long_run_s = 0.5;   // A run that looks for rare costs lasts at least this long.
   ServerSettings server = {};
-  bool has_explicit_long_run = false;    // Every benchmark then gets a long pair, however large the suite is.
+  bool has_explicit_long_run = false;    // It then replaces the length that the tool or a benchmark has.
   std::vector<MetricInfo> metrics = {};  // bench.toml gives these counters a direction.
   // If the listing runs the benchmarks, it also serves as their survey, and traces the files in these folders.
   std::vector<std::string> surveyed_folders = {};
@@ -196,6 +196,10 @@ struct LaunchRequest {
   bool has_long_run = false;     // this is a short plain run, and a long one will show what its settings hide
   // For a suite that sweeps, this has the iterations and batches of each benchmark.
   std::vector<std::pair<std::int64_t, std::int64_t>> sweep;
+  // If it's positive, each benchmark runs for as long as its tool would run it: at least min_time_s, and at most this.
+  double own_length_limit_s = 0;
+  bool leaves_out_waiting = false;  // loads the clock for a shared core, although the process may use all cores
+  bool is_in_suite_order = false;   // The suite's limit then applies to each benchmark, and not to all together.
 };
 
 struct AdapterRequest;

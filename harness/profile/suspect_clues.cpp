@@ -19,6 +19,7 @@ std::optional<TimedFunctions> functions_that_run(const Slowdown& slowdown, const
   Task task = slowdown.measured->task;
   Arm arm = *task.head_arm;
   arm.suite.long_run_s = brief_run_s;
+  arm.suite.has_explicit_long_run = true;
   arm.suite.limit_s = limit_s;
   task.head_arm = &arm;
   const double launch_s = 1e-9 * double(slowdown.measured->pairs.back()[1].elapsed_ns);

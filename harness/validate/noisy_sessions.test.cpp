@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <cmath>
 #include <cstdio>
 
 #include "harness/model/noisy.h"
@@ -12,10 +13,7 @@ namespace {
 
 const NoiseKind two_speeds = {.name = "two speeds", .slow_share = 0.5, .slow_size = 10};
 
-// Returns the fraction of sessions that are red. Each has five benchmarks, and the change affects one of them.
-double red_fraction(const NoiseKind& kind, double spread, double change, std::uint64_t sessions) {
-  std::vector<Benchmark> benchmarks(5, Benchmark{&kind, scale_of(kind, spread), 0});
-  benchmarks[0].change = change;
+double red_fraction(const std::vector<Benchmark>& benchmarks, std::uint64_t sessions) {
   std::size_t red = 0;
   for (std::uint64_t seed = 1; seed <= sessions; ++seed) {
     red += std::ranges::any_of(simulate(benchmarks, {.unsure_blocks = false}, seed), [](const Outcome& outcome) {
@@ -27,6 +25,13 @@ double red_fraction(const NoiseKind& kind, double spread, double change, std::ui
   return double(red) / double(sessions);
 }
 
+// Returns the fraction of sessions that are red. Each has five benchmarks, and the change affects one of them.
+double red_fraction(const NoiseKind& kind, double spread, double change, std::uint64_t sessions) {
+  std::vector<Benchmark> benchmarks(5, Benchmark{&kind, scale_of(kind, spread), 0});
+  benchmarks[0].change = change;
+  return red_fraction(benchmarks, sessions);
+}
+
 TEST(NoisySessions, AreOnlyRedForASlowdown) {
   double false_alarms = 0;
   for (const NoiseKind* kind : {&noise_kind("quiet"), &two_speeds}) {
@@ -35,6 +40,22 @@ TEST(NoisySessions, AreOnlyRedForASlowdown) {
     EXPECT_GE(red_fraction(*kind, 0.2, 0.3, 40), 0.95) << kind->name;
   }
   EXPECT_LT(false_alarms, 0.005);
+}
+
+// The noise is 1 %, and a slow run takes 1.5, 3 or 10 times as long.
+TEST(NoisySessions, AreSeldomRedForSlowRunsInBothVersions) {
+  constexpr std::uint64_t sessions = 150;
+  double red = 0;
+  for (const double share : {0.02, 0.1, 0.25}) {
+    for (const double factor : {1.5, 3.0, 10.0}) {
+      const NoiseKind kind = {.name = "slow runs", .slow_share = share, .slow_size = std::log(factor) / 0.01};
+      const double fraction = red_fraction(std::vector<Benchmark>(5, {&kind, 0.01, 0}), sessions);
+      EXPECT_LE(fraction, 0.02) << share << " of the runs take " << factor << " times as long";
+      red += fraction / 9;
+    }
+  }
+  std::printf("red gates with slow runs in both versions: %.2f %%\n", 100 * red);
+  EXPECT_LE(red, 0.01);
 }
 
 TEST(NoisySessions, AChangeWithinTheToleranceIsSeldomRed) {

@@ -7,6 +7,7 @@
 #include "harness/git/git.h"
 #include "harness/git/unfetched_submodules.h"
 #include "harness/model/notice.h"
+#include "harness/versions/unused_changes.h"
 
 namespace harness {
 namespace {
@@ -24,13 +25,17 @@ constexpr Notice<std::string, std::string> base_was_replaced{
 VersionPair prepare_with_working_base(Request& request, Tools& tools) {
   std::string failure;
   try {
+    VersionPair sides = prepare_versions(request, tools);
+    if (!would_hide_last_commit(request, sides, tools)) return sides;
+    request.has_only_unused_changes = true;
+    sides = {};
     return prepare_versions(request, tools);
   } catch (const Error& error) {
     const bool is_broken_base = error.exit == Exit::build && error.setting == Setting::old_version;
     if (!is_broken_base || request.kind != SessionKind::gate || !request.broken_base.empty()) throw;
     Repository repository = repository_here(tools.store.path());
-    const Checkout base =
-        repository.resolve(request.base.text.empty() ? repository.default_base().ref : request.base.text);
+    const Checkout base = repository.resolve(
+        request.base.text.empty() ? repository.default_base(request.has_only_unused_changes).ref : request.base.text);
     // The clone is to blame then, and the error says what to fetch.
     if (!explain_unfetched(repository.root(), base.commit, base.submodules).empty()) throw;
     request.broken_base = base.commit;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "harness/process/starting/private_folders.h"
 #include "harness/process/starting/started_program.h"
 
 namespace harness {
@@ -39,7 +40,7 @@ std::set<std::string> suites_with_edited_commands(const VersionPair& sides) {
   std::set<std::string> edited;
   for (const SuiteSpec& before : base->suites) {
     const SuiteSpec* const now = counterpart_of(before, *base, *head);
-    if (now != nullptr && !run_same_commands(before, *now)) edited.insert({now->name, now->name + " (first run)"});
+    if (now != nullptr && !run_same_commands(before, *now)) edited.insert({now->name, now->name + first_run_suffix});
   }
   return edited;
 }

@@ -18,7 +18,7 @@
 #include "harness/pairing/benchmark_function.h"
 #include "harness/pairing/groups.h"
 #include "harness/pairing/parallel_for_each.h"
-#include "harness/pairing/predecessors.h"
+#include "harness/pairing/plain_pair.h"
 #include "harness/pairing/real_time_fallback.h"
 #include "harness/process/adapter.h"
 #include "harness/process/clocks/fair_clock/warm_up_jump.h"
@@ -124,6 +124,10 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
   const Adapter* const adapter = adapter_with_parts(arm.suite);
   const bool is_timed_as_a_whole = is_whole_program(arm.suite.kind),
              is_long_run = footprint.is_full && !is_timed_as_a_whole;
+  LaunchRequest request;
+  request.min_time_s = brief_trial_s;
+  if (is_long_run) ask_for_full_length(arm, request);
+  const double longest_run_s = std::max(arm.suite.long_run_s, request.own_length_limit_s);
   std::optional<PreparedLaunch> prepared;
   Command command;
   if (adapter != nullptr || benchmarks.empty()) {
@@ -131,22 +135,20 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
     command.folder = arm.suite.folder;
     use_own_folders(command, arm.suite);
     run_prepare(arm.suite, command);  // If it fails, the measurement will report that.
-    const AdapterRequest request{.benchmarks = benchmarks,
-                                 .seconds = is_long_run ? arm.suite.long_run_s : 0,
-                                 .repetitions = 1,
-                                 .answer = result_file,
-                                 .is_plain = is_long_run};
+    const AdapterRequest question{.benchmarks = benchmarks,
+                                  .seconds = is_long_run ? request.min_time_s : 0,
+                                  .repetitions = 1,
+                                  .answer = result_file,
+                                  .is_plain = is_long_run,
+                                  .own_length_limit_s = request.own_length_limit_s};
     if (arm.suite.kind == SuiteKind::benchmark) {
       command.arguments.emplace_back("--benchmark_list_tests=true");
     } else {
-      adapter_of(arm.suite.kind).ask(request, command);
+      adapter_of(arm.suite.kind).ask(question, command);
     }
   } else {
-    LaunchRequest request;
     request.benchmarks = benchmarks;
     request.lane_arguments = arm.lane_arguments;
-    request.min_time_s = is_long_run ? min_time_for(arm.suite, arm.suite.long_run_s) : brief_trial_s;
-    request.is_plain = is_long_run;
     if (!footprint.is_full && benchmarks[0].twin) {
       request.core = 0;  // This selects the clock of the pairs, which also reports threads.
       request.compares_clocks = arm.suite.kind == SuiteKind::benchmark && arm.listing.loads_libraries;
@@ -169,7 +171,7 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
       (arm.listing.loads_libraries || (benchmarks[0].twin && benchmarks[0].clock == wall_clock)))
     load_shared_core_clock(command, temporary.path);
   if (is_long_run) {
-    limit_s += 3 * arm.suite.long_run_s * double(benchmarks.size());
+    limit_s += 3 * longest_run_s * double(benchmarks.size());
   } else if (!prepared || is_timed_as_a_whole) {
     command.output = Command::Keep::nothing;
   }
@@ -186,7 +188,6 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
     run.has_succeeded = ran_or_skipped_all(*prepared, benchmarks, outcome, can_calibrate, footprint);
   }
   footprint.functions = whole_file(functions).value_or("");
-  footprint.keeps_files = is_timed_as_a_whole && !left_in_own_folders(arm.suite).empty();
   return run;
 }
 
@@ -231,7 +232,7 @@ std::vector<std::vector<Benchmark>> group_by_process(const Arm& arm, const std::
     task.base = benchmark;
     task.base_arm = &arm;
     if (shares) task.grouping = Grouping::always;
-    if (length == TrialLength::full) task.measured_s = arm.suite.long_run_s;
+    if (length == TrialLength::full) task.measured_s = usual_plain_run_s(arm);
     functions[shares ? benchmark_function(task) : BenchmarkFunction()].push_back(task);
   }
   for (const auto& [function, tasks] : functions) {
@@ -251,7 +252,7 @@ void spread_over_cores(std::vector<Footprints::TraceRequest>& runs, std::size_t 
         *std::ranges::max_element(runs, {}, [](const Footprints::TraceRequest& run) { return run.benchmarks.size(); });
     const Arm& arm = *largest.arm;
     const std::size_t half = largest.benchmarks.size() / 2;
-    if (arm.listing.measures_all || double(half) * arm.suite.long_run_s <= arm.listing.start_s) return;
+    if (arm.listing.measures_all || double(half) * usual_plain_run_s(arm) <= arm.listing.start_s) return;
     Footprints::TraceRequest second = largest;
     second.benchmarks.erase(second.benchmarks.begin(), second.benchmarks.begin() + std::ptrdiff_t(half));
     largest.benchmarks.resize(half);
@@ -320,7 +321,7 @@ void add_trace(const WatchedRun& run, const Arm& arm, const VersionFolders& fold
   } else if (arm.suite.kind == SuiteKind::server) {
     // The trial still shows whether the server runs code of another version.
     footprint.blind_spot = "a server may read any file at any time, and so may its load";
-  } else if (!arm.suite.prepare.empty() && arm.suite.prepare != empty_own_folders) {
+  } else if (!arm.suite.prepare.empty() && !measures_first_runs(arm.suite)) {
     footprint.blind_spot = "the suite's prepare command may read changed files";
   } else if (run.has_connected && is_whole_program(arm.suite.kind)) {
     footprint.blind_spot = "it connects to a server, which may read changed files";
@@ -352,6 +353,7 @@ Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchma
       std::ranges::copy(first.*paths, std::back_inserter(run.*paths));
   }
   add_trace(run, arm, folders, footprint);
+  footprint.keeps_files = is_whole_program(arm.suite.kind) && has_left_own_files(arm.suite);
   for (const std::string& path : footprint.read) {
     // The trace doesn't show writes to an open file, or the target of a rename.
     std::error_code removed;
@@ -379,9 +381,9 @@ std::vector<std::string> VersionFolders::watched() const {
 
 std::string Footprints::key_of(const Arm& arm) const {
   static const std::string variables = stable_environment();
-  return hash_text(fmt::format("{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}", SWARMPERF_VERSION, int(SuiteKind(arm.suite.kind)),
+  return hash_text(fmt::format("{}\n{}\n{}\n{}\n{}\n{}\n{} {}\n{}", SWARMPERF_VERSION, int(SuiteKind(arm.suite.kind)),
                                arm.suite.folder, arm.suite.command, arm.suite.prepare, arm.lane_arguments,
-                               arm.suite.long_run_s, variables));
+                               arm.suite.long_run_s, arm.suite.has_explicit_long_run, variables));
 }
 
 Footprints::FootprintsByBenchmark& Footprints::known_for(const Arm& arm) {
@@ -467,7 +469,7 @@ void Footprints::adopt(const Arm& arm, Footprints& other, const Arm& other_arm) 
   const SuiteSpec &ours = arm.suite, &theirs = other_arm.suite;
   const bool has_same_command =
       ours.kind == theirs.kind && ours.command == theirs.command && ours.prepare == theirs.prepare &&
-      ours.long_run_s <= theirs.long_run_s && arm.lane_arguments == other_arm.lane_arguments &&
+      has_equal_run_length(ours, theirs) && arm.lane_arguments == other_arm.lane_arguments &&
       ours.folder.substr(folders_.root.size()) == theirs.folder.substr(other.folders_.root.size());
   if (!has_same_command) return;
   const std::set<std::string> differing = differing_paths(other.manifest_, manifest_);
@@ -507,16 +509,8 @@ Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requ
   if (length == TrialLength::full) spread_over_cores(runs, cores);
   const auto trace = [&](std::size_t run, std::size_t /*core*/) {
     const TraceRequest& request = runs[run];
-    Footprint footprint =
-        trace_benchmarks(request.trapped != nullptr ? *request.trapped : *request.arm, request.benchmarks,
-                         request.footprints->folders_, length, RecordedCalls::first);
-    // A benchmark that did next to nothing without the earlier ones proves nothing.
-    for (const Benchmark& benchmark : request.benchmarks) {
-      if (!needs_predecessors(*request.arm, benchmark, footprint.operation_s[benchmark.suite_name])) continue;
-      footprint.blind_spot = benchmark.name + " does other work after the earlier benchmarks of its suite";
-      footprint.has_failed |= request.trapped != nullptr;
-    }
-    return footprint;
+    return trace_benchmarks(request.trapped != nullptr ? *request.trapped : *request.arm, request.benchmarks,
+                            request.footprints->folders_, length, RecordedCalls::first);
   };
   const auto record_result = [&](const TraceRequest& request, Footprint footprint) {
     if (!footprint.has_failed && !footprint.has_timed_out) {

@@ -69,6 +69,8 @@ struct Request {
   std::optional<std::string> head_files_from = {};
   // The caller begins again after NeedsIsolation, so benchmarks needn't all be traced while the versions are prepared.
   bool can_restart = false;
+  // No benchmark uses the uncommitted changes, so the default base is the same as without them.
+  bool has_only_unused_changes = false;
 };
 
 // Returns the policy with the request's overrides applied. A requested tolerance replaces all others, even those that

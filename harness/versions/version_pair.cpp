@@ -22,7 +22,6 @@
 #include "harness/model/notices.h"
 #include "harness/process/language.h"
 #include "harness/process/protocol/runtime_traits.h"
-#include "harness/process/starting/private_folders.h"
 #include "harness/process/starting/shell.h"
 #include "harness/process/starting/started_program.h"
 #include "harness/process/tracing/opened_files.h"
@@ -35,6 +34,7 @@
 #include "harness/versions/command_edits.h"
 #include "harness/versions/commit_version.h"
 #include "harness/versions/file_footprints.h"
+#include "harness/versions/first_runs.h"
 #include "harness/versions/in_place_build.h"
 #include "harness/versions/local_build.h"
 #include "harness/versions/local_rebuild.h"
@@ -43,96 +43,11 @@
 #include "harness/versions/preflight.h"
 #include "harness/versions/python_environments.h"
 #include "harness/versions/unregistered_benchmarks.h"
+#include "harness/versions/unused_changes.h"
 #include "harness/versions/version_isolation.h"
 
 namespace harness {
 namespace {
-
-// A program that caches its results in TMPDIR or XDG_CACHE_HOME only does the work in its first run. Users experience
-// both cold and warm runs, so both are compared.
-
-bool is_unprepared_command(const SuiteSpec& suite) { return suite.kind == SuiteKind::command && suite.prepare.empty(); }
-
-bool keeps_files_for_later(const Version& version, const SuiteSpec& suite) {
-  return std::ranges::any_of(version.footprints->all_of({suite, {}, {}}), &Footprint::keeps_files);
-}
-
-SuiteSpec first_run_of(SuiteSpec suite) {
-  suite.name += " (first run)";
-  suite.prepare = empty_own_folders;
-  return suite;
-}
-
-constexpr Notice<std::string, std::string> reads_own_earlier_output{
-    "W128",
-    "it reads {}, which its earlier run wrote, so work that it caches there wasn't measured; to start each run without "
-    "it, add to its [[suite]]: prepare = \"{}\"",
-    {"file", "prepare"},
-    Urgency::urgent};
-
-// Returns a tracked file that a trial both read and changed, as a formatter does, or "".
-std::string rewritten_input(const SuiteSpec& suite, Footprints& footprints) {
-  for (const Footprint* trial : footprints.all_of({suite, {}, {}})) {
-    for (const std::string& path : trial->rewritten) {
-      const auto found = footprints.manifest().find(path);
-      if (found != footprints.manifest().end() && found->second.is_tracked) return path;
-    }
-  }
-  return "";
-}
-
-// Returns a file that one run of the command writes into the tree and the next one reads, or "".
-std::string file_cached_in_tree(const SuiteSpec& suite, Footprints& footprints) {
-  const auto is_bytecode = [](const std::string& path) { return path.find("__pycache__") != std::string::npos; };
-  const auto writes = [&](const Footprint* trial) { return !std::ranges::all_of(trial->created, is_bytecode); };
-  const std::vector<const Footprint*> trials = footprints.all_of({suite, {}, {}});
-  if (std::ranges::none_of(trials, writes)) return "";
-  std::set<std::string> written;
-  for (const Footprint* trial : trials) written.insert(trial->created.begin(), trial->created.end());
-  // The trial may be that of an earlier comparison, whose files are gone. So one run fills the cache, and one reads it.
-  const Arm arm = {suite, list_suite(suite), {}};
-  trace_benchmarks(arm, arm.listing.benchmarks, footprints.folders());
-  const Manifest left = scan_checkout(footprints.folders().root, {}, footprints.manifest());
-  for (const std::string& path : trace_benchmarks(arm, arm.listing.benchmarks, footprints.folders()).read) {
-    // A file that was renamed into place isn't among the written ones.
-    if (left.contains(path) && (written.contains(path) || !footprints.manifest().contains(path))) return path;
-  }
-  return "";
-}
-
-// Returns W128 for each suite without `prepare` that reads a file which its earlier run wrote into the version's own
-// tree. Such a file can't be removed for a first run, because the ordinary runs have the same tree.
-std::vector<Finding> find_caches_in_tree(const Version& version) {
-  std::vector<Finding> findings;
-  const Manifest& built = version.footprints->manifest();
-  for (const SuiteSpec& suite : version.suites) {
-    if (!suite.prepare.empty()) continue;
-    std::filesystem::path path = rewritten_input(suite, *version.footprints);
-    if (path.empty() && is_unprepared_command(suite)) path = file_cached_in_tree(suite, *version.footprints);
-    if (path.empty()) continue;
-    while (path.has_parent_path() && !built.contains(path.parent_path())) path = path.parent_path();
-    const std::string shown = (version.footprints->folders().root / path).lexically_relative(suite.folder);
-    const bool is_tracked = built.contains(path) && built.at(path).is_tracked;
-    findings.push_back(reads_own_earlier_output(
-        suite.name, shown, (is_tracked ? "git checkout -- " : "rm -rf ") + harness::quoted(shown)));
-  }
-  return findings;
-}
-
-// Adds a suite "NAME (first run)" to both commits for each command without `prepare` whose trial left files in those
-// folders.
-void add_first_runs(Version& base, Version& head, Listener& listener) {
-  for (const SuiteSpec& now : std::vector(head.suites)) {
-    const auto before = std::ranges::find(base.suites, now.name, &SuiteSpec::name);
-    if (before == base.suites.end() || !is_unprepared_command(*before) || !is_unprepared_command(now)) continue;
-    if (!keeps_files_for_later(base, *before) && !keeps_files_for_later(head, now)) continue;
-    listener.remark(fmt::format(
-        "note: {} keeps files in TMPDIR or XDG_CACHE_HOME, so it's also compared without them, as \"{} (first run)\"",
-        now.name, now.name));
-    base.suites.push_back(first_run_of(*before));
-    head.suites.push_back(first_run_of(now));
-  }
-}
 
 namespace fs = std::filesystem;
 
@@ -298,24 +213,12 @@ Version built_without_new_suites(Repository& repository, const Checkout& base, C
   }
 }
 
-// Without a base, a branch that has nothing else to judge is compared with its last commit. The user may not know that
-// git sees changes there.
-void name_uncommitted_changes(const Repository& repository, Tools& tools) {
-  constexpr std::size_t max_named = 3;
-  const std::vector<std::string> files = changed_sources(repository.root(), tools.store.path());
-  if (files.empty()) return;
-  tools.listener.say(
-      fmt::format("judging uncommitted changes, not the last commit: {}{}",
-                  fmt::join(std::span(files).first(std::min(files.size(), max_named)), ", "),
-                  files.size() > max_named ? fmt::format(" and {} more", files.size() - max_named) : ""));
-}
-
 VersionPair from_refs(const Request& request, Repository repository, Tools& tools) {
   const auto say = [&](const std::string& line) { tools.listener.say(line); };
   const std::string project = find_project(".");
   Checkout head = repository.resolve(request.head.text);
-  const DefaultBase chosen_base =
-      request.base.text.empty() ? repository.default_base() : DefaultBase{request.base.text, ""};
+  const DefaultBase chosen_base = request.base.text.empty() ? repository.default_base(request.has_only_unused_changes)
+                                                            : DefaultBase{request.base.text, ""};
   const Checkout base = repository.resolve(chosen_base.ref);
   const Checkout real_base = request.broken_base.empty() ? base : repository.resolve(request.broken_base);
   if (request.head_files_from)
@@ -330,8 +233,9 @@ VersionPair from_refs(const Request& request, Repository repository, Tools& tool
     return from_refs(request, std::move(outside), tools);
   }
   // A gate that gives both versions the same benchmark files comes here a second time.
-  if (request.base.text.empty() && request.head_files.empty() && head.dirty && base.commit == head.commit)
-    name_uncommitted_changes(repository, tools);
+  if (request.base.text.empty() && request.head_files.empty() && head.dirty && base.commit == head.commit &&
+      !may_all_be_unused(repository.root(), tools.store.path()))
+    name_uncommitted_changes(repository.root(), tools);
 
   VersionPair sides;
   std::optional<Config> local_config;
@@ -433,8 +337,7 @@ VersionPair from_refs(const Request& request, Repository repository, Tools& tool
     const BuiltCommit commits[] = {{&sides.base, &base_to_build}, {&sides.head, &head}};
     const std::string installed = ensure_isolation(commits, repository, selection_of(request, sides), request.measuring,
                                                    tools.launcher, tools.listener, !request.all, request.can_restart);
-    add_first_runs(sides.base, sides.head, tools.listener);
-    for (const Finding& cache : find_caches_in_tree(sides.head)) sides.findings.push_back(cache);
+    add_first_runs(sides.base, sides.head, tools);
     if (!can_trace_files()) sides.findings.push_back(untraced_versions(""));
     if (!installed.empty()) {
       tools.listener.remark(
@@ -497,6 +400,10 @@ VersionPair from_existing_builds(const Request& request, Tools& tools) {
     side->build.label = label;
     if (stale && side == &sides.head) sides.findings.push_back(*stale);  // The old version is meant to be old.
   }
+  if (!sides.is_one_build && request.pair.empty()) {
+    for (Version* side : {&sides.base, &sides.head}) limit_launches(request.measuring, side->suites);
+    add_first_runs(sides.base, sides.head, tools);
+  }
   // Identical executables have the same key, but the sides must remain two distinct builds.
   sides.base.build.key += "-base";
   sides.head.build.key += "-head";
@@ -519,8 +426,8 @@ VersionPair prepare_versions(const Request& request, Tools& tools) {
 Policy policy_of_base(const Request& request, Tools& tools) try {
   if (request.base.kind != Source::Kind::ref) return in_force({}, request);
   Repository repository = repository_here(tools.store.path());
-  const Checkout base =
-      repository.resolve(request.base.text.empty() ? repository.default_base().ref : request.base.text);
+  const Checkout base = repository.resolve(
+      request.base.text.empty() ? repository.default_base(request.has_only_unused_changes).ref : request.base.text);
   bool is_absent = false;
   const Config head_config = config_of(repository, repository.resolve(request.head.text),
                                        read_config(find_project("."), WithoutSuites::accepted), is_absent);

@@ -20,16 +20,21 @@ class Case:
     after: Files
     prepare: str = ""  # If set, this and by_hand override the Language's commands.
     by_hand: str = ""
+    time_pattern: str = ""
+    suite_options: str = ""  # The user adds these to the command that `init` wrote, as in by_hand.
+    plain_runs: int = 1  # The truth is the mean of so many.
+    has_default_settings: bool = False  # Otherwise, the gate gets a wide tolerance and a budget, to save time.
 
 
 @dataclass(frozen=True)
 class Language:
     programs: tuple[str, ...]
     files: Files
-    by_hand: str  # This shell command builds and measures a fresh clone without swarmperf.
+    by_hand: str  # This shell command builds and measures a fresh clone with the project's own command.
     time_pattern: str  # A regex for the output, with the group `number`, and `unit` if the unit varies. The last match counts.
     cases: Mapping[str, Case]
     prepare: str = ""  # A developer runs this shell command after an edit, for example to update a lock file.
+    init_options: tuple[str, ...] = ()
 
 
 def write(folder: Path, files: Files) -> None:

@@ -44,7 +44,8 @@ MESON = """project('shop', 'cpp')
 add_project_arguments('-DROUNDS=@0@'.format(get_option('rounds')), language: 'cpp')
 benchmark('shop', executable('shop_bench', 'bench.cpp', 'shop.cpp', dependencies: dependency('benchmark')))
 """
-MEASURE = "shop_bench --benchmark_min_time=0.1"
+BUILD = "cmake -B build -G Ninja -DCMAKE_BUILD_TYPE=Release && cmake --build build"
+MEASURE = "shop_bench"
 DEFINE = "\ntarget_compile_definitions(shop PRIVATE ROUNDS=${ROUNDS})"
 HEADER = f"#define ROUNDS {FAST}\n"
 SLOW_HEADER = f"#define ROUNDS {SLOW}\n"
@@ -126,6 +127,6 @@ CASES = {
 CPP = Language(
     programs=("c++", "cmake", "ninja", "make", "meson"),
     files={".gitignore": "/build*\n", "spin.h": SPIN, "bench.cpp": BENCH, "CMakeLists.txt": CMAKE},
-    by_hand=f"cmake -B build -G Ninja -DCMAKE_BUILD_TYPE=Release && cmake --build build && build/{MEASURE}",
+    by_hand=f"{BUILD} && build/{MEASURE}",
     time_pattern=r"BM_Digest +\S+ ns +(?P<number>\S+) ns",
     cases=CASES)

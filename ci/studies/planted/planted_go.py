@@ -106,6 +106,6 @@ CASES = {
 GO = Language(
     programs=("go", "cc"),
     files={"go.mod": "module example.org/shop\n\ngo 1.21\n", "spin.go": SPIN, "shop_test.go": BENCH},
-    by_hand="go test -vet off -run '^$' -bench . -benchtime 200ms ./...",
+    by_hand="go test -vet off -run '^$' -bench . ./...",
     time_pattern=r"(?P<number>\S+) ns/op",
     cases=CASES)

@@ -17,7 +17,7 @@ BENCH = """import { Bench } from 'tinybench';
 import { digest } from '../src/index.js';
 const bench = new Bench({ time: 100 }).add('digest', () => { globalThis.sink = digest(); });
 await bench.run();
-console.log(`digest: ${bench.tasks[0].result.latency.p50} ms`);
+console.log(`digest: ${bench.tasks[0].result.latency.mean} ms`);
 """
 RUN = "node bench/digest.js"
 QUICK, THOROUGH = f"export default {FAST};\n", f"export default {SLOW};\n"

@@ -26,7 +26,7 @@ PyMODINIT_FUNC PyInit__tuning(void) {
 }
 """
 SETUP = "from setuptools import Extension, setup\n\nsetup(name='shop', packages=['shop'], ext_modules=[Extension('shop._tuning', ['tuning.c'])])\n"
-MEASURE = "python3 -m pytest -q benchmarks --benchmark-columns=min --benchmark-max-time=0.3"
+MEASURE = "python3 -m pytest -q benchmarks --benchmark-columns=mean"
 INSTALL = "python3 -m pip install --quiet --disable-pip-version-check -r requirements.txt"
 QUICK, THOROUGH = f"ROUNDS = {FAST}\n", f"ROUNDS = {SLOW}\n"
 FROM_ENVIRONMENT = f"int(os.environ.get('ROUNDS', {FAST}))"

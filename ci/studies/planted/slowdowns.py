@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Does the gate let a large slowdown pass? Each case is a small project that one commit slows down three times or more, in a way that's easy to overlook.
+"""Does the gate let a slowdown pass? Each case is a small project that one commit slows down in a way that's easy to overlook. Plain runs of the
+project's own command show 1.3 times the time or more.
 
 Target: no case passes, and at least 95 % are reported as slower ("found"), rather than getting no verdict ("refused").
 A short --budget is a quicker way to check that none passes. A case is then "unconfirmed" if time ran out after its first pairs had shown the slowdown.
@@ -8,27 +9,26 @@ from __future__ import annotations
 
 import argparse
 import json
+import re
 import shutil
+import statistics
 import sys
 import time
 from collections import Counter
 from pathlib import Path
 
+import planted_conditions
 from planted_case import write
-from planted_cpp import CPP
-from planted_go import GO
 from planted_java import JAVA
-from planted_javascript import JAVASCRIPT
-from planted_python import PYTHON
 from planted_rust import RUST
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 import study  # noqa: E402
 from repository import BrokenCase, Repository, times_in, work_folder  # noqa: E402
 
-LANGUAGES = {"cpp": CPP, "go": GO, "python": PYTHON, "javascript": JAVASCRIPT, "rust": RUST, "java": JAVA}
+LANGUAGES = {**planted_conditions.LANGUAGES, "rust": RUST, "java": JAVA}
 NAMES = [f"{language}/{case}" for language in LANGUAGES for case in LANGUAGES[language].cases]
-LEAST_RATIO = 3
+LEAST_RATIO = 1.3
 
 
 class Project(Repository):
@@ -38,7 +38,7 @@ class Project(Repository):
         language, case = name.split("/")
         self.language = LANGUAGES[language]
         self.case = self.language.cases[case]
-        super().__init__(work, needs_python=self.language is PYTHON)
+        super().__init__(work, needs_python=language == "python")
 
     def prepare(self, folder: Path | None = None) -> None:
         self.shell(self.case.prepare or self.language.prepare, folder)
@@ -59,7 +59,12 @@ class Project(Repository):
     def time_by_hand(self, branch: str) -> float:
         clone = self.fresh_clone(branch, f"by_hand_{branch}")
         self.prepare(clone)
-        return times_in(self.shell(self.case.by_hand or self.language.by_hand, clone), self.language.time_pattern)[-1][1]
+        command, pattern = self.case.by_hand or self.language.by_hand, self.case.time_pattern or self.language.time_pattern
+        return statistics.mean(times_in(self.shell(command, clone), pattern)[-1][1] for _ in range(self.case.plain_runs))
+
+    def add_suite_options(self) -> None:
+        config = self.folder / "bench.toml"
+        config.write_text(re.sub(r'(?m)^(command = ".*)"', rf'\1{self.case.suite_options}"', config.read_text()))
 
 
 def shows_slowdown(output: str) -> bool:
@@ -69,14 +74,15 @@ def shows_slowdown(output: str) -> bool:
 
 
 def run_gate(options: argparse.Namespace, project: Project) -> dict[str, object]:
-    code, out, err, _ = study.called(options, project.folder, "init", "--no-ci", "--quiet", **project.environment)
+    code, out, err, _ = study.called(options, project.folder, "init", "--no-ci", "--quiet", *project.language.init_options, **project.environment)
     if code != 0:
         return {"outcome": "refused", "step": "init", "code": code, "output": out + err}
+    project.add_suite_options()
     project.commit("Set up swarmperf")
     project.commit_slowdown()
-    # The slowdowns are large, so a wide tolerance finds them with few pairs.
-    code, out, err, _ = study.called(options, project.folder, "gate", "--quiet", "--json", "--tolerance", "50%", "--cores", "1",
-                                     "--budget", options.budget, **project.environment)
+    # Most slowdowns are large, so a wide tolerance finds them with few pairs.
+    settings = [] if project.case.has_default_settings else ["--tolerance", "50%", "--cores", "1", "--budget", options.budget]
+    code, out, err, _ = study.called(options, project.folder, "gate", "--quiet", "--json", *settings, **project.environment)
     outcome = {0: "PASSED", 1: "found"}.get(code, "unconfirmed" if shows_slowdown(out) else "refused")
     return {"outcome": outcome, "step": "gate", "code": code, "output": "" if code == 1 else out + err}
 
@@ -121,7 +127,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--out", type=Path, required=True, help="file of JSON lines; the cases in it aren't run again, unless they were broken")
     parser.add_argument("--only", nargs="+", default=list(LANGUAGES), metavar="NAME", help="languages or cases, such as go, cpp/incbin or file_mode")
-    parser.add_argument("--by-hand", action="store_true", help="check the cases instead of swarmperf: is a plain run of a fresh clone three times as slow?")
+    parser.add_argument("--by-hand", action="store_true", help="check the cases instead of swarmperf: are plain runs of a fresh clone 1.3 times as slow?")
     parser.add_argument("--budget", default="3m", help="time limit of each gate (default: %(default)s)")
     parser.add_argument("--work", type=Path, help="keep the projects in this folder")
     parser.add_argument("--around", default="", help="a command that each swarmperf is started by, such as 'nice -n -5'")

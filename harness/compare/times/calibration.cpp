@@ -13,6 +13,7 @@
 #include "harness/pairing/groups.h"
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/pairing/real_time_fallback.h"
+#include "harness/pairing/server_turns.h"
 #include "harness/process/starting/step_log.h"
 #include "harness/text/text.h"
 #include "harness/versions/benchmark_selection.h"
@@ -55,6 +56,14 @@ bool may_have_collided(const GroupCalibration& calibration) {
          (first.turns_for == NoSharingReason::not_loaded || std::ranges::any_of(calibration.launches, has_failed));
 }
 
+// Returns how many pairs a program needs so that a cost in every fourth run shows. With 16, it's missed in one gate of
+// 100, and with 24 in one of 1,000.
+std::size_t pairs_for_slow_runs(const Task& task, double run_s) {
+  constexpr double very_quick_s = 0.3, quick_s = 1;
+  if (!is_whole_program(task.base_arm->suite.kind) || is_server(task) || run_s >= quick_s) return 0;
+  return run_s < very_quick_s ? 24 : 16;
+}
+
 PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double limit_s, Tools& tools,
                               Random& random) {
   StepLog::begin("calibration");
@@ -84,6 +93,7 @@ PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double
       const double launch_s = pair_s(task, calibration) * double(cores_of(task)) / 2;
       results.diagnostics.add(notice(task.base.name, duration_text(launch_s), with_unit(task.measured_s, "s")));
     }
+    task.min_pairs = pairs_for_slow_runs(task, 1e-9 * double(calibration.elapsed_ns) * double(group_size));
     PairedTask paired{.task = task,
                       .wanted = first_look_of(task),
                       .pair_s = pair_s(task, calibration),

@@ -26,6 +26,8 @@ struct PairedResults {
   bool has_failed_fast = false;            // it stopped at the first slowdown, as requested
   std::vector<Cause> causes = {};          // those that were found before the end
 
+  std::vector<Task> unskipped = {};  // These were skipped, until plain pairs showed that they're affected.
+
   std::vector<PairedState*> all() { return pointers_to(states, self_checks); }
 };
 

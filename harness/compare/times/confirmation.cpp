@@ -65,7 +65,9 @@ std::vector<PairedState*> suspects_among(PairedStates states) {
   std::vector<PairedState*> found;
   for (PairedState* state : states) {
     const bool is_measured = state->measured.failure.empty() && !state->measured.pairs.empty();
-    if (state->is_self_check() || !is_measured || state->recheck || !state->long_runs.contradiction.empty()) continue;
+    if (state->is_self_check() || !is_measured || state->recheck || state->is_slower_by_mean ||
+        !state->long_runs.contradiction.empty())
+      continue;
     if (gate::needs_confirmation(state->judged)) found.push_back(state);
   }
   return found;
@@ -116,6 +118,7 @@ bool settle_early(PairedState& state, const gate::Observations& seen) {
 }
 
 bool is_confirmed_slower(const PairedState& state) {
+  if (state.is_slower_by_mean) return true;
   const std::optional<gate::ConfirmationResult>& recheck = state.recheck;
   return recheck && recheck->failure.empty() && state.judged.judgement.call == gate::Call::suspect &&
          recheck->confirmation.estimate > 0 &&

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "harness/compare/metrics/reported_metric.h"
-#include "harness/gate/policy.h"
 #include "harness/model/warm_up.h"
 #include "harness/pairing/alignment_parts.h"
 #include "harness/pairing/batch_length.h"
@@ -125,8 +124,9 @@ std::vector<PairedState*> one_of_each_function(PairedStates states) {
   return chosen;
 }
 
-// An earlier benchmark in the same process can hide a slowdown, for example by filling a cache. So each long pair gets
-// processes of its own if that's cheap, and otherwise one of each function, unless a time limit is too short for it.
+// An earlier benchmark in the same process can hide a slowdown, for example by filling a cache. So each benchmark gets
+// a pair in processes of its own if that's cheap, and otherwise one of each function, unless a time limit is too short
+// for it.
 void isolate_long_runs(PairedStates states, double left_s) {
   constexpr double cheap_s = 10, max_fraction_of_time = 0.25;
   const auto isolate_within = [](PairedStates chosen, double limit_s) {
@@ -158,23 +158,6 @@ void plan_runs(PairedStates states, double left_s) {
   for (PairedState* state : states) {
     if (has_plain_run(state->measured.task)) plan_short_runs(*state);
     if (state->long_runs.is_needed) require_long_pair(*state);
-  }
-}
-
-void ration_long_pairs(PairedStates states, const Policy& policy) {
-  const auto wanted =
-      std::size_t(std::ranges::count_if(states, [](const PairedState* state) { return state->long_runs.is_needed; }));
-  if (wanted <= gate::thresholds.max_benchmarks_with_long_pairs) return;
-  const std::vector<PairedState*> chosen = one_of_each_function(states);
-  for (PairedState* state : states) {
-    const Task& task = state->measured.task;
-    if (!state->long_runs.is_needed || std::ranges::count(chosen, state) > 0 || is_server(task) ||
-        task.base_arm->suite.has_explicit_long_run || task.grouping == Grouping::never ||
-        gate::fails_on(policy, series_of(task.base, task.base_arm->listing.lane), Shown::unsure))
-      continue;
-    state->long_runs.is_needed = false;
-    state->long_runs.is_skipped = true;
-    state->long_runs.paired = {};
   }
 }
 
@@ -271,15 +254,17 @@ void switch_to_long_runs(PairedState& state, const gate::LongRunCheck& check) {
     plain.pairs.clear();
   }
   // The row will have the size that long runs show, so the note mustn't give another estimate of it.
-  state.long_runs.note = fmt::format(
-      "judged by the means of long runs; short ones show {}, but they can miss a rare cost, and disturb caches and "
-      "branch prediction",
-      state.difference_text(check.short_change));
+  state.long_runs.note =
+      fmt::format("judged by {}; short ones show {}, but they {}",
+                  plain.task.order ? "plain runs" : "the means of long runs", state.difference_text(check.short_change),
+                  plain.task.order ? "get only one processor, and don't follow the suite's order"
+                                   : "can miss a rare cost, and disturb caches and branch prediction");
   state.long_runs.replaced = std::exchange(state.measured, std::move(plain));
   state.long_runs.replaced_change = check.short_change;
   state.judged = {};
   state.fresh = {};
   state.recheck.reset();
+  state.slow_runs = {};
   state.plan.usual_task.reset();
   state.plan.usual_pairs = 0;
   state.long_runs.is_needed = false;
@@ -297,9 +282,9 @@ void conclude_long_runs(PairedState& state, const gate::Observations& seen) {
           fmt::format("its long run was cut to {:.2g} s to fit into the suite's limit; raise that", seconds);
   } else if (!state.long_runs.is_needed) {
     const auto [lowest, highest] = std::ranges::minmax(seen.long_runs);
-    state.long_runs.note = fmt::format(
-        "{} of {} long runs showed up to {}; if that's a rare cost, a larger long_run in its [[suite]] measures it",
-        check.disagreeing, pairs, state.difference_text(check.mean > check.short_change ? highest : lowest));
+    state.long_runs.note =
+        fmt::format("{} of {} long runs showed up to {}, and the others didn't repeat it", check.disagreeing, pairs,
+                    state.difference_text(check.mean > check.short_change ? highest : lowest));
   } else if (check.short_change > seen.judged.tolerance && check.mean <= seen.judged.tolerance) {
     state.long_runs.contradiction = fmt::format(
         "{} {}, and time ran out before more could settle it",

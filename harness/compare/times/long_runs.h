@@ -1,5 +1,6 @@
-// Plans the lengths of a benchmark's runs. Most pairs are short, and may miss a rare cost, so one pair is long. If long
-// pairs keep disagreeing with the short ones (gate/rule.h), they replace them.
+// Plans the lengths of a benchmark's runs. Most pairs are short, and may miss a rare cost, so one pair is long: the
+// plain pair (plain_pairs.h), or else one on a shared core. If long pairs keep disagreeing with the short ones
+// (gate/rule.h), they replace them.
 #pragma once
 
 #include <span>
@@ -15,10 +16,7 @@ namespace harness {
 // Plans the short and long pairs of benchmarks that have just been calibrated, and have `left_s` seconds to go.
 void plan_runs(PairedStates states, double left_s);
 
-// In a large session, leaves only one benchmark of each function its long pair. All keep it if their suite sets
-// `long_run`, or if `unsure` blocks.
-void ration_long_pairs(PairedStates states, const Policy& policy);
-// Gives a benchmark its long pair back.
+// Gives a benchmark a long pair, even if the plain pair was to replace it.
 void require_long_pair(PairedState& state);
 
 // Gives the benchmark new long pairs, in which one version runs after the other. That's noisier than long turns on a

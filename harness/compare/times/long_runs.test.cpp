@@ -91,27 +91,20 @@ TEST_F(LongRuns, ReplaceTheShortPairsInTheDatabase) {
   for (const Launch& launch : launches) EXPECT_NEAR(launch.samples[0].values[0], 2e-3, 1e-5);
 }
 
-TEST_F(LongRuns, ASingleOutlierIsOnlyMentioned) {
+TEST_F(LongRuns, ASingleOutlierIsFollowedUpAndMentioned) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"b", scattered(1e-3, 1)}};
   launcher_.plain = {{"a", [](std::size_t pair) { return std::pair(1e-3, pair == 0 ? 3e-3 : 1e-3); }},
                      {"b", [](std::size_t pair) { return std::pair(1e-3, pair == 0 ? 1.07e-3 : 1e-3); }}};
   const ComparisonResult result = gate();
   EXPECT_EQ(result.exits, std::vector{Exit::ok});
-  EXPECT_THAT(verdict(result, "a").note, HasSubstr("1 of 4 long runs showed up to +200.0 %"));
+  EXPECT_THAT(verdict(result, "a").note, HasSubstr("1 of 12 long runs showed up to +200.0 %"));
   EXPECT_EQ(launcher_.plain_pairs["b"], 2u);
 }
 
-TEST_F(LongRuns, GetTheirOwnProcessesUnlessThatTakesTooLong) {
-  launcher_.start_s = 2;
-  const auto starts_with = [&](int benchmarks, std::optional<double> limit_s) {
-    launcher_.benchmarks.clear();
-    for (int i = 0; i < benchmarks; ++i) launcher_.benchmarks["suite/" + std::to_string(i)] = scattered(1e-3, 1);
-    launcher_.plain_starts = 0;
-    EXPECT_EQ(gate(limit_s).exits, std::vector{Exit::ok});
-    return launcher_.plain_starts;
-  };
-  EXPECT_EQ(starts_with(3, {}), 3u);
-  EXPECT_EQ(starts_with(10, {}), 2u) << "only one benchmark of the function runs alone";
+TEST_F(LongRuns, DecideIfASecondOneIsFarSlower) {
+  launcher_.benchmarks = {{"a", scattered(1e-3, 1)}};
+  launcher_.plain = {{"a", [](std::size_t pair) { return scattered(1e-3, pair % 5 == 0 ? 10 : 1)(pair); }}};
+  EXPECT_EQ(verdict(gate(), "a").verdict, "slower");
 }
 
 TEST_F(LongRuns, AreRequiredForTheVerdictSame) {

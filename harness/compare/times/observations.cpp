@@ -43,6 +43,15 @@ double excess_width(const PairedState& state, const gate::Judged& judged, const 
          stats::tolerance_on_scale(rule.precision, contrast.series.kind, stats::median(contrast.base));
 }
 
+gate::SlowRuns slow_runs_of(const PairedState& state, const gate::Judged& judged) {
+  if (judged.differences.empty() || state.is_self_check()) return {};
+  gate::Contrast all = contrast_of(state.measured);
+  const gate::Contrast fresh = state.fresh.pairs.empty() ? gate::Contrast() : contrast_of(state.fresh);
+  all.base.insert(all.base.end(), fresh.base.begin(), fresh.base.end());
+  all.head.insert(all.head.end(), fresh.head.begin(), fresh.head.end());
+  return gate::find_slow_runs(all, judged);
+}
+
 }  // namespace
 
 bool ends_if_pairs_agree(const PairedState& state, const SamplingRule& rule) {
@@ -67,6 +76,7 @@ void judge_pairs(PairedState& state, const SamplingRule& rule, bool final) {
 
 gate::Observations observations_of(const PairedState& state, const gate::Judged& judged, const SamplingRule& rule) {
   const Task& task = state.measured.task;
+  constexpr double cheap_pair_s = 0.1;
   const bool has_fresh_pairs = !state.fresh.pairs.empty(), is_gated = state.is_gated();
   return {.judged = judged,
           .pairs = state.measured.pairs.size(),
@@ -88,7 +98,10 @@ gate::Observations observations_of(const PairedState& state, const gate::Judged&
                                                        Shown::unsure)),
           .ends_if_pairs_agree = ends_if_pairs_agree(state, rule),
           .is_gated = is_gated,
-          .has_relative_differences = state.metric_series() != nullptr};
+          .has_relative_differences = state.metric_series() != nullptr,
+          .has_slower_plain_pairs = state.long_runs.paired.task.order != nullptr,
+          .slow_runs = slow_runs_of(state, judged),
+          .are_pairs_cheap = state.measured.pair_s < cheap_pair_s};
 }
 
 }  // namespace harness

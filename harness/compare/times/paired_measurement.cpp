@@ -24,6 +24,7 @@
 #include "harness/compare/times/remembered.h"
 #include "harness/compare/times/resume.h"
 #include "harness/compare/times/sampling.h"
+#include "harness/compare/times/server_checks.h"
 #include "harness/compare/times/warm_up_check.h"
 #include "harness/compare/unmeasured_reasons.h"
 #include "harness/gate/notes.h"
@@ -34,7 +35,6 @@
 #include "harness/pairing/server_turns.h"
 #include "harness/process/machine/background_load.h"
 #include "harness/process/protocol/runtime_traits.h"
-#include "harness/process/starting/private_folders.h"
 #include "harness/process/starting/step_log.h"
 #include "harness/profile/cause_search.h"
 #include "harness/stats/summary.h"
@@ -86,12 +86,6 @@ std::string plan_text(PairedResults& results, double estimate_s, const TimeForPa
                      limit_text(estimate_s, time, budget_s));
 }
 
-constexpr Notice<std::string, std::string> leaves_files_behind{
-    "W128",
-    "it left {} for its later runs, so work that it caches there wasn't measured; to start each run without it, add to "
-    "its [[suite]]: prepare = 'rm -rf \"{}\"'",
-    {"file", "removed"}};
-
 std::vector<std::vector<double>> batches_of(const PairedTask& task, std::size_t side) {
   std::vector<std::vector<double>> batches;
   for (const auto& pair : task.pairs) batches.push_back(primary_sample(pair[side]).values);
@@ -127,10 +121,6 @@ std::vector<Finding> findings_of(const TimeState& state) {
   const bool should_be_equal = task.task.iterations == 0 && !is_program && !task.task.is_plain && !task.task.cpu_shares;
   if (const double ratio = batch_duration_ratio(task); should_be_equal && ratio > 2)
     findings.push_back(notices::unequal_iterations(name, ratio));
-  if (is_program && task.task.head_arm != nullptr && task.task.head_arm->suite.prepare.empty()) {
-    if (const std::string file = left_in_own_folders(task.task.head_arm->suite); !file.empty())
-      findings.push_back(leaves_files_behind(name, file, file));
-  }
   return findings;
 }
 
@@ -158,14 +148,17 @@ std::vector<Finding> add_noise_notes(std::span<TimeState> states, bool is_one_bu
   return findings;
 }
 
-TimeForPairs time_budget_for_pairs(PairedStates states, const TimeLimit& limit) {
+TimeForPairs time_budget_for_pairs(PairedStates states, const TimeLimit& limit, double plain_pairs_s) {
   double first_look_s = 0, confirmations_s = 0;
   for (const PairedState* state : states) {
     first_look_s += state->measured.pair_s * double(first_look_of(state->measured.task));
     if (state->long_runs.is_needed) first_look_s += state->long_runs.paired.pair_s;
+    // Plain pairs are about to replace the short ones.
+    if (state->long_runs.paired.task.order)
+      first_look_s += state->long_runs.paired.pair_s * double(gate::looks.front().pairs);
     if (!state->is_self_check()) confirmations_s += state->measured.pair_s * double(gate::confirmation_pairs(0));
   }
-  return limit.for_pairs(first_look_s, confirmations_s);
+  return limit.for_pairs(first_look_s, confirmations_s, plain_pairs_s);
 }
 
 // Predicts how many pairs each benchmark needs, from its noise in earlier comparisons on this kind of machine. A
@@ -217,7 +210,7 @@ SamplingRule session_rule(const ComparisonContext& context) {
 // orders.
 void TimeComparison::begin_session(PairedStates states) {
   Tools& tools = context_.tools;
-  time_ = time_budget_for_pairs(states, limit_);
+  time_ = time_budget_for_pairs(states, limit_, plain_pairs_s_);
   rule_ = session_rule(context_);
   rule_.time_limit_s = time_.usual_s;
   rule_.planned_s = time_.planned_s;
@@ -226,6 +219,8 @@ void TimeComparison::begin_session(PairedStates states) {
   const auto on_pair = [this, &tools](std::int64_t session, const PairedTask& task, std::span<const Launch> pair,
                                       double done, double left_s) {
     buffer_.add(session, pair);
+    done *= 1 - plain_pairs_s_ / (plain_pairs_s_ + left_s + seconds_since(tools.launcher, start_) + 1e-9);
+    left_s += plain_pairs_s_;
     update_plan(left_s);
     tools.launcher.will_take(left_s);
     tools.listener.show(done, left_s,
@@ -293,9 +288,12 @@ void TimeComparison::update_plan(double left_s) {
   Tools& tools = context_.tools;
   const double spent_s = seconds_since(tools.launcher, start_);
   if (!announced_s_ && (!session_ || can_estimate_duration(results_.states))) {
-    const double total_s = spent_s + estimated_duration_s(results_.all(), background_load_.share().value_or(0), rule_);
+    const double total_s =
+        spent_s + plain_pairs_s_ + estimated_duration_s(results_.all(), background_load_.share().value_or(0), rule_);
     announced_s_ = noisy_factor * total_s;
-    tools.listener.say(plan_text(results_, total_s, time_, context_.policy.budget_s));
+    const TimeForPairs whole{time_.usual_s + plain_pairs_s_, time_.planned_s + plain_pairs_s_,
+                             time_.longest_s + plain_pairs_s_};
+    tools.listener.say(plan_text(results_, total_s, whole, context_.policy.budget_s));
   } else if (announced_s_ && spent_s > *announced_s_ && left_s >= min_correction_s) {
     tools.listener.say(fmt::format("This takes longer than expected: about {} more", duration_text(left_s)));
     announced_s_ = spent_s + left_s;
@@ -305,11 +303,17 @@ void TimeComparison::update_plan(double left_s) {
 void TimeComparison::calibrate(std::vector<Task> tasks) {
   Tools& tools = context_.tools;
   results_ = calibrate_benchmarks(std::move(tasks), limit_.for_calibration_s(), tools, context_.random);
+  add_self_checks();
+  plan_runs(results_.all(), context_.policy.budget_s ? limit_.left_s() : std::numeric_limits<double>::infinity());
+  plain_pairs_s_ = plan_plain_pairs(results_, scope_);
+}
+
+void TimeComparison::add_self_checks() {
+  Tools& tools = context_.tools;
   std::vector<Task> controls = control_tasks(context_.policy.tolerance, tools.launcher, results_.control_arms);
   if (controls.empty()) results_.diagnostics.add_blocking(std::vector{notices::no_self_check("")});
   results_.self_checks = calibrate_self_checks(std::move(controls), tools, context_.random);
-  plan_runs(results_.all(), context_.policy.budget_s ? limit_.left_s() : std::numeric_limits<double>::infinity());
-  if (!context_.request.is_thorough && !context_.request.precision) ration_long_pairs(results_.all(), context_.policy);
+  has_self_checks_ = true;
 }
 
 const PairedState* TimeComparison::sweep_until_failure() {
@@ -350,6 +354,36 @@ void TimeComparison::settle_doubts() {
   results_.others_share = background_load_.share().value_or(0);
 }
 
+void TimeComparison::measure_further(std::vector<PairedState*> states) {
+  if (states.empty() || results_.interruption || results_.has_failed_fast) return;
+  if (!has_self_checks_) {  // All benchmarks had been skipped.
+    start_ = context_.tools.launcher.now();
+    add_self_checks();
+    const std::vector<PairedState*> self_checks = pointers_to(results_.self_checks);
+    plan_runs(self_checks, limit_.left_s());
+    states.insert(states.end(), self_checks.begin(), self_checks.end());
+  }
+  begin_session(states);
+  settle_doubts();
+}
+
+void TimeComparison::add_first_loads() {
+  std::vector<Task> tasks = first_loads_to_measure(results_.states);
+  if (tasks.empty() || results_.has_failed_fast) return;
+  PairedResults more =
+      calibrate_benchmarks(std::move(tasks), limit_.for_calibration_s(), context_.tools, context_.random);
+  std::ranges::move(more.uncalibrated, std::back_inserter(results_.uncalibrated));
+  std::ranges::move(more.states, std::back_inserter(results_.states));
+  std::span added = std::span(results_.states).last(more.states.size());
+  measure_further(pointers_to(added));
+}
+
+void TimeComparison::check_by_plain_pairs() {
+  plain_pairs_s_ = 0;
+  run_plain_pairs(results_, scope_, context_, limit_,
+                  [this](std::vector<PairedState*> states) { measure_further(std::move(states)); });
+}
+
 void TimeComparison::add_long_pairs(std::span<const Task> tasks) {
   if (results_.interruption || results_.has_failed_fast) return;
   std::vector<PairedState*> chosen;
@@ -361,9 +395,7 @@ void TimeComparison::add_long_pairs(std::span<const Task> tasks) {
     state.pooled.reset();
     chosen.push_back(&state);
   }
-  if (chosen.empty()) return;
-  begin_session(chosen);
-  settle_doubts();
+  measure_further(std::move(chosen));
 }
 
 void TimeComparison::finish() {

@@ -10,6 +10,7 @@
 #include "harness/compare/time_limit.h"
 #include "harness/compare/times/calibration.h"
 #include "harness/compare/times/launch_buffer.h"
+#include "harness/compare/times/plain_pairs.h"
 #include "harness/process/machine/background_load.h"
 #include "harness/runs/open_session.h"
 #include "harness/versions/version_pair.h"
@@ -33,8 +34,8 @@ SamplingRule session_rule(const ComparisonContext& context);
 // Measures the times of both versions, along with self-checks. Each step adds to `results`, also if a signal ends it.
 class TimeComparison {
  public:
-  TimeComparison(const ComparisonContext& context, const TimeLimit& limit, PairedResults& results)
-      : context_(context), limit_(limit), results_(results) {}
+  TimeComparison(const ComparisonContext& context, const TimeLimit& limit, PairedResults& results, PlainPairScope scope)
+      : context_(context), limit_(limit), results_(results), scope_(scope) {}
 
   void calibrate(std::vector<Task> tasks);
   // Takes pairs until a benchmark fails the gate, and returns it. Returns null if none does.
@@ -43,12 +44,18 @@ class TimeComparison {
   void profile_early(const PairedState& slower);
   // Takes pairs until each benchmark is decided, or isn't worth more time.
   void settle_doubts();
+  // Gives the first load a row of its own wherever a server seems to keep its answers.
+  void add_first_loads();
+  // Takes the plain pairs, and measures further wherever they disagree with the short ones.
+  void check_by_plain_pairs();
   // Measures these benchmarks further if they've had no long pair.
   void add_long_pairs(std::span<const Task> tasks);
   // Judges the self-checks, and adds notes about noise.
   void finish();
 
  private:
+  void add_self_checks();
+  void measure_further(std::vector<PairedState*> states);
   void begin_session(PairedStates states);
   const PairedState* continue_session();
   void update_plan(double left_s);
@@ -56,6 +63,8 @@ class TimeComparison {
   const ComparisonContext& context_;
   const TimeLimit& limit_;
   PairedResults& results_;
+  const PlainPairScope scope_;
+  double plain_pairs_s_ = 0;  // the time that's set aside for them, until they begin
   const BackgroundLoad background_load_;
   std::optional<OpenSession> confirmation_session_;
   LaunchBuffer buffer_{context_.tools.store};
@@ -64,7 +73,7 @@ class TimeComparison {
   std::unique_ptr<PairSampler> session_;  // null once it has ended
   Deadline start_;
   std::optional<double> announced_s_;
-  bool has_said_failure_ = false;
+  bool has_self_checks_ = false, has_said_failure_ = false;
 };
 
 // Launches benchmarks only for their memory or their declared metrics. The first look has enough pairs for that.

@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cmath>
 
+#include "harness/compare/times/confirmation.h"
 #include "harness/compare/times/long_runs.h"
 #include "harness/compare/unmeasured_reasons.h"
 #include "harness/gate/policy.h"
@@ -62,19 +64,24 @@ gate::Evidence evidence_of(const PairedState& state) {
   constexpr const char* unscaled = "it reports another amount of work, but wasn't edited, so its times aren't scaled";
   for (const Finding& work : findings_of(changed_work_of(task))) add(task.task.has_equal_files ? unscaled : work.text);
   const std::optional<PooledPairs>& pooled = state.pooled;
-  return {.contrast = pooled ? pooled->contrast : contrast_of(task),
-          .judged = pooled ? pooled->judged : state.judged,
-          .tolerance = state.tolerance.share,
-          .pairing = task.task.pairing,
-          .recheck = pooled ? std::nullopt : state.recheck,
-          .remark = std::move(remark),
-          .lacks_long_run = state.long_runs.is_needed,
-          .long_run_contradiction = state.long_runs.contradiction,
-          .far_slower_pairs = state.far_slower_pairs,
-          .lacks_pairs = pooled && pooled->awaits_confirmation};
+  return {
+      .contrast = pooled ? pooled->contrast : contrast_of(task),
+      .judged = pooled ? pooled->judged : state.judged,
+      .tolerance = state.tolerance.share,
+      .pairing = task.task.pairing,
+      .recheck = pooled ? std::nullopt : state.recheck,
+      .remark = std::move(remark),
+      .lacks_long_run = state.long_runs.is_needed || (state.long_runs.lacks_plain_pair && !is_confirmed_slower(state)),
+      .long_run_contradiction = state.long_runs.contradiction,
+      .far_slower_pairs = state.far_slower_pairs,
+      .lacks_pairs = pooled && pooled->awaits_confirmation,
+      .slow_runs = state.slow_runs,
+      .is_slower_by_mean = state.is_slower_by_mean};
 }
 
-std::size_t first_look_of(const Task& task) { return task.seen ? 1 : gate::looks.front().pairs; }
+std::size_t first_look_of(const Task& task) {
+  return task.seen ? 1 : std::max(gate::looks.front().pairs, task.min_pairs);
+}
 
 gate::Contrast contrast_of(const PairedTask& task) {
   gate::Contrast values = primary_values(task);

@@ -27,13 +27,14 @@ struct PairPlan {
 struct LongRunState {
   PairedTask paired = {};
   bool is_needed = false;          // Long pairs have neither agreed with the short ones nor replaced them yet.
-  bool is_skipped = false;         // Another benchmark of its function has the long pair.
+  bool is_skipped = false;         // The plain pair replaces them, unless something looks odd.
   bool is_isolated = false;        // Long pairs get processes of their own, even if the suite starts slowly.
   bool is_in_turn = false;         // They don't share a core, although the short ones do.
   std::string note = {};           // their result, for the user
   std::string contradiction = {};  // why a slowdown of the short pairs isn't confirmed, if long pairs doubt it
   PairedTask replaced = {};        // the short pairs, once long ones have replaced them
   double replaced_change = 0;      // the median of their differences
+  bool lacks_plain_pair = false;   // It hasn't run yet, or showed something that later ones have to settle.
 };
 
 // All pairs of a figure whose test or confirmation ran out of time (pooled_pairs.h).
@@ -54,6 +55,8 @@ class PairedState {
   std::optional<PooledPairs> pooled = {};                // If it's set, it replaces both results in the row.
   PairPlan plan = {};
   LongRunState long_runs = {};
+  gate::SlowRuns slow_runs = {};  // only if they decide the verdict, or forbid a pass
+  bool is_slower_by_mean = false;
   std::size_t far_slower_pairs = 0;     // Time ran out, but so many pairs prove a slowdown; else 0.
   std::vector<std::string> steps = {};  // the steps that the rule took, in words
   std::string remark = {};              // a note for the user

@@ -18,7 +18,6 @@
 #include "harness/compare/times/pooled_pairs.h"
 #include "harness/compare/times/time_budget.h"
 #include "harness/gate/settle.h"
-#include "harness/pairing/benchmark_function.h"
 #include "harness/pairing/groups.h"
 #include "harness/process/starting/step_log.h"
 #include "harness/support/error.h"
@@ -112,6 +111,11 @@ class Runner final : public PairSampler {
     if (!launcher_.measures()) {
       for (PairedState* state : states_) judge_pairs(*state, rule_, true);
       settle_recorded_suspects(states_, rule_);
+      for (PairedState* state : states_) {
+        gate::Observations seen = observe(*state);  // The confirmation's pairs are among the others here.
+        seen.slow_runs = gate::find_slow_runs(contrast_of(state->measured), state->judged);
+        if (gate::is_slower_by_mean(seen)) conclude_slow_runs(*state, seen);
+      }
       return nullptr;
     }
     if (!are_tests_over_) {
@@ -155,7 +159,6 @@ class Runner final : public PairSampler {
         const PairRequest request{state, next_step_of(*state)};
         if (request.step.pairs + request.step.long_pairs + request.step.fresh_pairs > 0) requests.push_back(request);
       }
-      if (std::exchange(are_requests_outdated_, false)) continue;
       const auto is_self_check = [](const PairRequest& request) { return request.state->is_self_check(); };
       const bool are_self_checks_over = std::ranges::none_of(requests, is_self_check);
       if (const PairedState* slower = are_self_checks_over ? unreported_slowdown() : nullptr) return slower;
@@ -222,7 +225,7 @@ class Runner final : public PairSampler {
 
   // Asks the rule, and carries out the parts of its answer that need no pairs.
   gate::Step next_step_of(PairedState& state) {
-    if (!state.is_measurable() || (state.recheck && !rule_.custom_test)) return {};
+    if (!state.is_measurable() || state.is_slower_by_mean || (state.recheck && !rule_.custom_test)) return {};
     std::optional<std::size_t> custom_pairs;
     if (!rule_.custom_test) {
       judge_pairs(state, rule_, false);
@@ -237,19 +240,17 @@ class Runner final : public PairSampler {
     if (step.phase == gate::Phase::switching_to_long) {
       state.steps.push_back(step_text(state, step));
       switch_to_long_runs(state, gate::check_long_runs(seen));
-      for (PairedState* other : states_) {  // The function's other benchmarks probably have the same rare cost.
-        if (other->long_runs.is_skipped &&
-            benchmark_function(other->measured.task) == benchmark_function(state.measured.task)) {
-          require_long_pair(*other);
-          are_requests_outdated_ = true;
-        }
-      }
       // The store drops a benchmark's earlier pairs when its rounds start again.
       reports_[&state].round = 0;
       for (const auto& pair : state.measured.pairs) {
         if (!state.metric_series()) report(state, state.measured, pair);
       }
       return next_step_of(state);
+    }
+    if (step.phase == gate::Phase::done && state.judged.judgement.call != gate::Call::suspect &&
+        gate::is_slower_by_mean(seen)) {
+      conclude_slow_runs(state, seen);
+      return {};
     }
     if (step.phase == gate::Phase::done && gate::is_early_suspect(seen) && settle_early(state, seen))
       conclude_long_runs(state, seen);
@@ -282,7 +283,7 @@ class Runner final : public PairSampler {
   void finish_tests() {
     if (std::exchange(are_tests_over_, true)) return;
     for (PairedState* state : states_) {
-      if (state->measured.pairs.empty() || (state->recheck && !rule_.custom_test)) continue;
+      if (state->measured.pairs.empty() || state->is_slower_by_mean || (state->recheck && !rule_.custom_test)) continue;
       if (rule_.custom_test) {
         rule_.custom_test(*state, true);
       } else {
@@ -341,9 +342,20 @@ class Runner final : public PairSampler {
 
   void pool_unfinished_pairs() {
     for (PairedState* state : states_) {
-      if (std::exchange(reports_[state].is_unfinished, false) && !state->is_self_check())
-        pool_pairs(*state, observe(*state));
+      const gate::Observations seen = observe(*state);
+      if (std::exchange(reports_[state].is_unfinished, false) && !state->is_self_check()) pool_pairs(*state, seen);
+      conclude_slow_runs(*state, seen);
     }
+  }
+
+  static void conclude_slow_runs(PairedState& state, const gate::Observations& seen) {
+    if (!seen.is_confirmable || !seen.is_gated || is_confirmed_slower(state)) return;
+    state.is_slower_by_mean = gate::is_slower_by_mean(seen);
+    const bool do_they_count = state.is_slower_by_mean || gate::forbid_pass(seen.slow_runs);
+    // If all pairs are far slower, the usual rule has a better explanation.
+    const bool are_they_typical = seen.slow_runs.count.in_head == seen.slow_runs.pairs && !state.is_slower_by_mean;
+    state.slow_runs = do_they_count && !are_they_typical ? seen.slow_runs : gate::SlowRuns();
+    if (state.is_slower_by_mean) state.long_runs.is_needed = false;
   }
 
   static void fail_with(const PairedTask& failed, const char* where, PairedTask& measured) {
@@ -353,6 +365,7 @@ class Runner final : public PairSampler {
     measured.common_failure = failed.common_failure;
     measured.may_have_collided = failed.may_have_collided;
     measured.has_timed_out = failed.has_timed_out;
+    measured.has_unreadable_results = failed.has_unreadable_results;
   }
 
   void update_progress(const PairedTask& latest) {
@@ -441,7 +454,7 @@ class Runner final : public PairSampler {
   std::size_t launches_ = 1;    // the pairs of processes that a round of these benchmarks needs
   double faster_s_ = 0;         // the planned time for confirming speed-ups
   double own_processes_s_ = 0;  // the planned time for starting the suspects' own processes
-  bool are_tests_over_ = false, are_requests_outdated_ = false;
+  bool are_tests_over_ = false;
   TimeBudget budget_{launcher_, rule_};
   const Deadline start_ = launcher_.now();
   std::optional<Deadline> estimated_at_;

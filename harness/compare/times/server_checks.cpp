@@ -8,8 +8,10 @@
 #include <optional>
 #include <string>
 
+#include "harness/compare/times/confirmation.h"
 #include "harness/model/notice.h"
 #include "harness/pairing/server_turns.h"
+#include "harness/process/starting/private_folders.h"
 #include "harness/stats/summary.h"
 #include "harness/text/text.h"
 #include "harness/versions/benchmark_selection.h"
@@ -41,12 +43,6 @@ constexpr Notice<> server_ignores_children{"W194",
                                            {}};
 constexpr Notice<> server_is_reachable{
     "W195", "the server listens on all interfaces, so other machines can reach it; let it listen on 127.0.0.1", {}};
-constexpr Notice<double, double> first_load_is_slower{
-    "W196",
-    "the first load after the server's start takes {1:.0f} ms of CPU time instead of {0:.0f} ms, and only later loads "
-    "are judged; if the server caches its answers, turn that off, or vary the requests",
-    {"base_ms", "head_ms"},
-    Urgency::urgent};
 
 // Returns one version's values of the metric. Launches without the metric are skipped.
 std::vector<double> server_metric(const PairedTask& measured, std::size_t side, std::string_view metric) {
@@ -99,14 +95,32 @@ std::string peak_memory_note(const PairedTask& measured) {
                      with_unit(stats::median(peaks[1]), "B"));
 }
 
-std::optional<Finding> check_first_load(const PairedTask& measured, const std::string& load) {
-  constexpr double min_ratio = 1.5, min_extra_ms = 20;  // The CPU time of children comes in steps of 10 ms.
-  const std::vector<double> base = server_metric(measured, 0, server_metrics::first_load_cpu_ms),
-                            head = server_metric(measured, 1, server_metrics::first_load_cpu_ms);
-  if (base.empty() || head.empty()) return std::nullopt;
-  const double base_ms = stats::median(base), head_ms = stats::median(head);
-  if (head_ms < std::max(min_ratio * base_ms, base_ms + min_extra_ms)) return std::nullopt;
-  return first_load_is_slower(load, base_ms, head_ms);
+// Whether the first load after the start does work that later ones are spared, and that may matter.
+bool keeps_answers(const TimeState& state) {
+  std::array<double, 2> first_ms = {}, later_ms = {};
+  for (const std::size_t side : {0U, 1U}) {
+    const std::vector<double> first = server_metric(state.measured, side, server_metrics::first_load_ms);
+    if (first.empty()) return false;
+    first_ms[side] = stats::median(first);
+    later_ms[side] = stats::median(server_metric(state.measured, side, server_metrics::later_load_ms));
+  }
+  // The first load goes through a relay, which takes wall time. The CPU time of children comes in steps of 10 ms.
+  constexpr double clear_ratio = 2, clear_ms = 20, min_ratio = 1.2, min_growth = 1.1, min_growth_ms = 2;
+  const bool is_clear = state.measured.task.base.clock != wall_clock &&
+                        first_ms[1] >= std::max(clear_ratio * later_ms[1], later_ms[1] + clear_ms);
+  const bool may_hide_slowdown = first_ms[1] >= min_ratio * later_ms[1] && !is_confirmed_slower(state) &&
+                                 first_ms[1] >= std::max(min_growth * first_ms[0], first_ms[0] + min_growth_ms);
+  return is_clear || may_hide_slowdown;
+}
+
+Task first_load_of(Task task) {
+  task.is_first_load = true;
+  task.is_plain = task.is_long = false;
+  for (const auto& [benchmark, arm] : {std::pair(&task.base, task.base_arm), std::pair(&task.head, task.head_arm)}) {
+    const std::size_t end_of_suite = arm->suite.prefix.size() + arm->suite.name.size();
+    benchmark->name.insert(std::min(end_of_suite, benchmark->name.size()), first_run_suffix);
+  }
+  return task;
 }
 
 // These findings apply to both benchmarks of a load (CPU time and wall time), and are reported once.
@@ -125,10 +139,22 @@ std::vector<Finding> setup_findings(const PairedTask& measured, const std::strin
 
 }  // namespace
 
+std::vector<Task> first_loads_to_measure(std::span<const TimeState> states) {
+  std::vector<Task> tasks;
+  for (const TimeState& state : states) {
+    const Task& task = state.measured.task;
+    if (!is_server(task) || measures_first_load(task) || !state.is_measurable() || !keeps_answers(state)) continue;
+    Task first = first_load_of(task);
+    // A server that also keeps files has that row already.
+    if (std::ranges::count(states, first.base.name, &TimeState::name) == 0) tasks.push_back(std::move(first));
+  }
+  return tasks;
+}
+
 std::vector<Finding> check_server(gate::Evidence& evidence, const PairedTask& measured, const Policy& policy) {
   constexpr double max_size_ratio = 1.2, bottleneck_cpu_fraction = 0.9;
   const Task& task = measured.task;
-  if (!is_server(task) || !measured.failure.empty() || measured.pairs.empty()) return {};
+  if (!is_server(task) || measures_first_load(task) || !measured.failure.empty() || measured.pairs.empty()) return {};
   const std::string load = task.head.name.substr(0, task.head.name.rfind('/'));
   std::vector<Finding> findings = setup_findings(measured, load);
   if (task.base.clock != wall_clock) {
@@ -143,9 +169,6 @@ std::vector<Finding> check_server(gate::Evidence& evidence, const PairedTask& me
                                  "the load seems to run for a fixed time; give it a fixed number of requests, or add a "
                                  "pattern that reads the number from its output"});
     return findings;
-  }
-  if (verdict != VerdictKind::slower && task.base.clock != wall_clock) {
-    if (const std::optional<Finding> finding = check_first_load(measured, load)) findings.push_back(*finding);
   }
   const std::vector<double> base = server_metric(measured, 0, server_metrics::response_bytes),
                             head = server_metric(measured, 1, server_metrics::response_bytes);

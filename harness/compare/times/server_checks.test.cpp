@@ -15,7 +15,7 @@ namespace {
 struct ScriptedServer {
   double time_s = 0.05, request_bytes = 100, response_bytes = 1000;  // 0 bytes: not counted
   std::int64_t requests = 1;
-  double first_load_cpu_ms = 50;
+  double first_load_ms = 1000 * time_s;
 };
 
 // Returns pairs of scripted servers in place of real ones.
@@ -37,7 +37,8 @@ class ScriptedServers final : public Launcher {
       if (server.response_bytes == 0) continue;
       for (const auto& [metric, bytes] : {std::pair(server_metrics::request_bytes, server.request_bytes),
                                           {server_metrics::response_bytes, server.response_bytes},
-                                          {server_metrics::first_load_cpu_ms, server.first_load_cpu_ms}})
+                                          {server_metrics::first_load_ms, server.first_load_ms},
+                                          {server_metrics::later_load_ms, 1000 * server.time_s}})
         launch.samples.push_back(
             {{.benchmark = "api/cpu", .metric = std::string(metric), .primary = false}, 1, {bytes}});
     }
@@ -49,6 +50,7 @@ class ScriptedServers final : public Launcher {
 std::string checked_server_verdict(const ScriptedServer& base, const ScriptedServer& head) {
   Arm arm;
   arm.suite.kind = SuiteKind::server;
+  arm.suite.name = "api";
   TimeState state;
   Task& task = state.measured.task;
   task.base.name = "api/cpu";
@@ -64,6 +66,7 @@ std::string checked_server_verdict(const ScriptedServer& base, const ScriptedSer
   gate::Evidence evidence = evidence_of(state);
   std::string codes;
   for (const Finding& finding : check_server(evidence, state.measured, policy)) codes += " " + finding.code;
+  for (const Task& first_load : first_loads_to_measure(std::span(&state, 1))) codes += " and " + first_load.base.name;
   const Verdict verdict = gate::decide(evidence, policy, today());
   return verdict.verdict.text() + codes + ": " + verdict.note;
 }
@@ -82,10 +85,12 @@ TEST(ServerChecks, RefuseASpeedUpIfTheResponsesDiffer) {
   EXPECT_THAT(checked_server_verdict({}, {.time_s = 0.02, .response_bytes = 0}), testing::StartsWith("faster W191"));
 }
 
-TEST(ServerChecks, WarnIfOnlyTheFirstLoadIsSlower) {
-  EXPECT_THAT(checked_server_verdict({}, {.first_load_cpu_ms = 200}), testing::StartsWith("same W196: "));
-  EXPECT_THAT(checked_server_verdict({}, {.first_load_cpu_ms = 72}), testing::StartsWith("same: "));
-  EXPECT_THAT(checked_server_verdict({}, {.time_s = 0.2, .first_load_cpu_ms = 200}), testing::StartsWith("slower: "));
+TEST(ServerChecks, GiveTheFirstLoadARowIfLaterOnesAreSparedWork) {
+  const auto has_row = testing::StartsWith("same and api (first run)/cpu: ");
+  EXPECT_THAT(checked_server_verdict({.first_load_ms = 200}, {.first_load_ms = 200}), has_row);
+  EXPECT_THAT(checked_server_verdict({}, {.first_load_ms = 72}), has_row);
+  EXPECT_THAT(checked_server_verdict({.first_load_ms = 72}, {.first_load_ms = 72}), testing::StartsWith("same: "));
+  EXPECT_THAT(checked_server_verdict({}, {.time_s = 0.2, .first_load_ms = 260}), testing::StartsWith("slower: "));
 }
 
 TEST(ServerChecks, RefuseAScriptThatSendsLessInTheSameTime) {

@@ -117,10 +117,11 @@ void run_by_rule(PairedStates states, Launcher& launcher, Random& random, const 
 }
 
 PairedResults compare_by_rule(std::vector<Task> tasks, const ComparisonContext& context, const StoppingRule& rule,
-                              const TimeLimit& limit) {
+                              const TimeLimit& limit, PlainPairScope scope) {
   Tools& tools = context.tools;
   PairedResults results = calibrate_benchmarks(std::move(tasks), limit.for_calibration_s(), tools, context.random);
   plan_runs(results.all(), limit.left_s());
+  const double plain_pairs_s = plan_plain_pairs(results, scope);
   LaunchBuffer buffer(tools.store);
   const PairEvent on_progress = [&](const PairedTask& task, std::span<const Launch> pair, double done, double left_s) {
     buffer.add(context.session.id(), pair);
@@ -129,9 +130,14 @@ PairedResults compare_by_rule(std::vector<Task> tasks, const ComparisonContext& 
   };
   Deferred final_flush;
   final_flush.set([&] { buffer.store(); });
+  const auto measure = [&](PairedStates states, double seconds) {
+    run_by_rule(states, tools.launcher, context.random, rule, after(tools.launcher, seconds), on_progress);
+    buffer.store();
+  };
   finishing(final_flush, [&] {
-    run_by_rule(results.all(), tools.launcher, context.random, rule, after(tools.launcher, limit.left_s()),
-                on_progress);
+    measure(results.all(), limit.left_s() - (2 * plain_pairs_s < limit.left_s() ? plain_pairs_s : 0));
+    run_plain_pairs(results, scope, context, limit,
+                    [&](const std::vector<PairedState*>& states) { measure(states, limit.left_s()); });
   });
   results.diagnostics.add(core_sharing_notes(results.states));
   return results;

@@ -32,7 +32,7 @@ void run_by_rule(PairedStates states, Launcher& launcher, Random& random, const 
                  const PairEvent& on_progress = {});
 
 PairedResults compare_by_rule(std::vector<Task> tasks, const ComparisonContext& context, const StoppingRule& rule,
-                              const TimeLimit& limit);
+                              const TimeLimit& limit, PlainPairScope scope = {});
 
 // Like compare() in comparison.h, but with the custom rule.
 ComparisonResult compare(const Request& request, const VersionPair& sides, Tools& tools, const StoppingRule& rule);

@@ -1,4 +1,4 @@
-// Tests where a session spends its time: few pairs for clear benchmarks, a budget for long pairs, and more for doubts.
+// Tests where a session spends its time: few pairs for clear benchmarks, and more for doubts.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -50,27 +50,9 @@ TEST_F(Sweeps, OneOutlierLeavesNoDoubtEvenIfPairsAreExpensive) {
   for (const Verdict& row : run_gate().verdicts) EXPECT_EQ(row.verdict, "same") << row.note;
 }
 
-TEST_F(Sweeps, BeyondFortyBenchmarksEachFunctionGetsOneLongPair) {
-  add_benchmarks(40);
+TEST_F(Sweeps, EachBenchmarkGetsALongPairHoweverManyThereAre) {
+  add_benchmarks(41);
   EXPECT_THAT(run_gate().coverage_notes, testing::IsEmpty());
-  EXPECT_EQ(launcher_.plain_pairs.size(), 40u);
-  add_benchmarks(41);
-  const ComparisonResult result = run_gate();
-  EXPECT_EQ(result.exits, std::vector{Exit::ok});
-  EXPECT_EQ(launcher_.plain_pairs.size(), 2u);
-  ASSERT_EQ(result.coverage_notes.size(), 1u);
-  EXPECT_THAT(result.coverage_notes[0].text, testing::StartsWith("39 of 41 measured results had no long run"));
-}
-
-TEST_F(Sweeps, AllGetALongPairIfUnsureBlocksOrInAHistoryOrOnRequest) {
-  add_benchmarks(41);
-  Tools tools{*store_, launcher_, listener_};
-  harness::compare({}, sides_, tools, ComparisonOptions{.history_role = "step"});
-  EXPECT_EQ(launcher_.plain_pairs.size(), 41u);
-  run_gate({.kind = SessionKind::gate, .strict = true});
-  EXPECT_EQ(launcher_.plain_pairs.size(), 41u);
-  sides_.base.suites[0].has_explicit_long_run = true;
-  run_gate();
   EXPECT_EQ(launcher_.plain_pairs.size(), 41u);
 }
 
@@ -109,7 +91,7 @@ TEST_F(Sweeps, ManyPairsDoNotExplainAwayASlowMinorityOfProcesses) {
   launcher_.takes_s = 0.01;
   launcher_.benchmarks["a"] = [](std::size_t pair) { return scattered(1e-3, pair % 6 == 1 ? 2 : 1)(pair); };
   launcher_.plain["a"] = scattered(1e-3, 1);
-  EXPECT_EQ(verdict(run_gate(), "a").verdict, "unsure");
+  EXPECT_EQ(verdict(run_gate(), "a").verdict, "slower");
 }
 
 TEST_F(Sweeps, NoTimeGoesToASpeedUpThatIsTooCloseToTheTolerance) {
@@ -136,17 +118,13 @@ TEST_F(Sweeps, ANeighbourCanNeitherFailABenchmarkNorHideItsSlowdown) {
   EXPECT_EQ(verdict(result, "b").verdict, "slower");
 }
 
-TEST_F(Sweeps, ASlowdownThatNeedsANeighbourIsNamed) {
+TEST_F(Sweeps, ASlowdownThatNeedsANeighbourCounts) {
   launcher_.start_s = 2;
   for (const char name : std::string("abc")) launcher_.benchmarks[{name}] = scattered(1e-3, 1);
   launcher_.factors_in_group = {{"a", 2}, {"b", 2}};
   const ComparisonResult result = run_gate();
-  std::vector<std::string> named;
-  for (const Finding& finding : result.findings) {
-    if (finding.code == "W176") named.push_back(finding.subject);
-  }
-  EXPECT_EQ(result.exits, std::vector{Exit::ok});
-  EXPECT_THAT(named, testing::UnorderedElementsAre("a", "b"));
+  for (const char* name : {"a", "b"}) EXPECT_EQ(verdict(result, name).verdict, "slower") << name;
+  EXPECT_EQ(verdict(result, "c").verdict, "same");
 }
 
 TEST(BenchmarkFunction, IgnoresOnlyWhatIsClearlyAParameter) {

@@ -430,7 +430,7 @@ TEST(CriterionSuites, GetNoSampleSizeInQuickMode) {
   const auto arguments_for_request = [](std::vector<std::string> arguments) {
     Command command;
     command.arguments = std::move(arguments);
-    adapter_of(SuiteKind::criterion).ask({.benchmarks = {Benchmark()}, .seconds = 0.01}, command);
+    adapter_of(SuiteKind::criterion).ask({.benchmarks = {Benchmark()}, .seconds = 0.06}, command);
     return command.arguments;
   };
   EXPECT_THAT(arguments_for_request({"./absent"}), testing::Contains("--sample-size"));

@@ -21,10 +21,15 @@ std::string write_hook_request(const AdapterRequest& request) {
   const std::filesystem::path path = result_path.parent_path() / "question";
   nlohmann::json suite_names = nlohmann::json::array();
   for (const Benchmark& b : request.benchmarks) suite_names.push_back(b.suite_name);
-  std::ofstream(path) << nlohmann::json{
-      {"wanted", std::move(suite_names)},       {"seconds", request.seconds},   {"calls", request.calls},
-      {"answer", result_path.string()},         {"is_plain", request.is_plain}, {"is_short", is_short_run(request)},
-      {"is_in_pair", request.seed.has_value()}, {"left_out", request.left_out}};
+  std::ofstream(path) << nlohmann::json{{"wanted", std::move(suite_names)},
+                                        {"seconds", request.seconds},
+                                        {"calls", request.calls},
+                                        {"answer", result_path.string()},
+                                        {"is_plain", request.is_plain},
+                                        {"is_short", is_short_run(request)},
+                                        {"is_in_pair", request.seed.has_value()},
+                                        {"left_out", request.left_out},
+                                        {"own_length_limit", request.own_length_limit_s}};
   return path.string();
 }
 

@@ -35,7 +35,8 @@ Language describe_python() {
                 {.kind = SuiteKind::asv,
                  .title = "asv",
                  .files = {.settings_prefix = "asv.conf.", .marker = R"(^ *def (time|timeraw|track|mem|peakmem)_)"},
-                 .python_package = "asv"}},
+                 .python_package = "asv",
+                 .isolates_benchmarks = true}},
       .source_endings = {".py"},
       .marker =
           R"(mark\.benchmark|def test.*[(, ]benchmark[,:)]|^ +benchmark(,$|: *Benchmark|\.pedantic\()|pytest_(benchmark|codspeed))",

@@ -9,7 +9,7 @@ namespace {
 
 std::vector<RuntimeTraits>& registered_runtime_traits() {
   static std::vector<RuntimeTraits> traits = {
-      {.kind = SuiteKind::benchmark, .result_mark = {"\"time_unit\"", "\n    }"}}};
+      {.kind = SuiteKind::benchmark, .result_mark = {"\"time_unit\"", "\n    }"}, .default_run_s = 0.7}};
   return traits;
 }
 
@@ -32,6 +32,7 @@ bool stays_in_step(SuiteKind kind) { return runtime_traits_of(kind).stays_in_ste
 bool has_sub_benchmarks(SuiteKind kind) { return runtime_traits_of(kind).has_sub_benchmarks; }
 ResultMark result_mark(SuiteKind kind) { return runtime_traits_of(kind).result_mark; }
 bool counts_untimed_setup(SuiteKind kind) { return runtime_traits_of(kind).counts_untimed_setup; }
+double default_run_s(SuiteKind kind) { return runtime_traits_of(kind).default_run_s; }
 std::string_view why_no_clock(SuiteKind kind) { return runtime_traits_of(kind).why_no_clock; }
 
 void let_spread(SuiteKind kind, Command& command) {

@@ -40,6 +40,9 @@ struct RuntimeTraits {
   ResultMark result_mark = {};
   // Setup with the timer stopped also fills the time that the tool is asked for, and its samples have all their calls.
   bool counts_untimed_setup = false;
+  // About how long the tool measures a benchmark by default. It's 0 if the tool takes a number of samples instead,
+  // which may be over in a moment.
+  double default_run_s = 0;
 };
 
 // These look up the traits of a kind, and use the defaults if it registered none.
@@ -50,6 +53,7 @@ bool stays_in_step(SuiteKind kind);
 bool has_sub_benchmarks(SuiteKind kind);
 ResultMark result_mark(SuiteKind kind);
 bool counts_untimed_setup(SuiteKind kind);
+double default_run_s(SuiteKind kind);
 void let_spread(SuiteKind kind, Command& command);
 void keep_program(SuiteKind kind, Command& command, const std::string& folder);
 std::string_view why_no_clock(SuiteKind kind);

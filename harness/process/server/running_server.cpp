@@ -221,9 +221,11 @@ void RunningServer::wait_until_idle(double limit_s) {
 std::optional<Traffic> RunningServer::count_traffic(const ServerLoad& load, const std::vector<int>& cores) {
   std::optional<Traffic> traffic;
   const std::int64_t cpu_before_ns = usage_of_tree(process_->id()).cpu_ns;
+  double wall_s = 0;
   if (address_) {
     TrafficCounter counter(*address_, port_.number());
     const auto [outcome, report] = run_load(load, counter.port(), cores);
+    wall_s = 1e-9 * double(outcome.elapsed_ns);
     traffic = counter.finish();
     error_status_ = traffic->error_status;
     if (outcome.took_too_long) fail("the load failed: " + outcome.failure + "; let it send fewer requests");
@@ -236,7 +238,7 @@ std::optional<Traffic> RunningServer::count_traffic(const ServerLoad& load, cons
     if (!has_succeeded) traffic.reset();
   }
   wait_until_idle(0.1);
-  if (traffic) traffic->server_cpu_s = 1e-9 * double(usage_.cpu_ns - cpu_before_ns);
+  if (address_) first_load_ = ServerTurn{.wall_s = wall_s, .cpu_s = 1e-9 * double(usage_.cpu_ns - cpu_before_ns)};
   return traffic;
 }
 
@@ -267,12 +269,14 @@ ServerTurn RunningServer::take_turn(const ServerLoad& load, const std::vector<in
   }
   const double wall_s = 1e-9 * double(outcome.elapsed_ns);
   wait_until_idle(std::clamp(wall_s, 0.02, 1.0));
-  return {.wall_s = wall_s,
-          .cpu_s = 1e-9 * double(usage_.cpu_ns - before.cpu_ns),
-          .is_cpu_coarse = usage_.reaped_ns != before.reaped_ns || usage_.cpu_ns <= before.cpu_ns,
-          .load_cpu_s = 1e-9 * double(outcome.user_ns + outcome.system_ns),
-          .requests = std::max<std::int64_t>(1, report.requests),
-          .when = {start_s, monotonic_s()}};
+  const ServerTurn turn{.wall_s = wall_s,
+                        .cpu_s = 1e-9 * double(usage_.cpu_ns - before.cpu_ns),
+                        .is_cpu_coarse = usage_.reaped_ns != before.reaped_ns || usage_.cpu_ns <= before.cpu_ns,
+                        .load_cpu_s = 1e-9 * double(outcome.user_ns + outcome.system_ns),
+                        .requests = std::max<std::int64_t>(1, report.requests),
+                        .when = {start_s, monotonic_s()}};
+  if (!first_load_) first_load_ = turn;
+  return turn;
 }
 
 void RunningServer::ask_to_end() {

@@ -62,8 +62,11 @@ class RunningServer {
   // Runs the load once, and waits until the server has finished any remaining work, such as garbage collection.
   ServerTurn take_turn(const ServerLoad& load, const std::vector<int>& cores);
   void ask_to_end();
+  // A server may still be starting when its port opens.
+  void finish_starting() { wait_until_idle(1); }
 
   const TreeUsage& usage() const { return usage_; }  // after the last turn
+  const std::optional<ServerTurn>& first_load() const { return first_load_; }
   std::int64_t peak_memory_bytes() const { return peak_memory_of_tree(process_->id()); }
   bool listens_beyond_loopback() const { return listens_beyond_loopback_; }
 
@@ -86,6 +89,7 @@ class RunningServer {
   bool listens_beyond_loopback_ = false, was_missed_by_load_ = false;
   std::optional<std::int64_t> requests_;  // the number of requests in the previous turn
   std::string error_status_;              // the first one that the relay saw
+  std::optional<ServerTurn> first_load_;
   TreeUsage usage_;
 };
 

@@ -16,7 +16,6 @@ struct Traffic {
   std::int64_t connections = 0;
   std::int64_t request_bytes = 0, response_bytes = 0;
   std::int64_t requests = 1;      // as the load reported them; the caller fills this in
-  double server_cpu_s = 0;        // The caller fills this in, too.
   bool is_complete = true;        // false if a connection couldn't be relayed
   std::string error_status = {};  // the first HTTP/1 status of 400 or more, such as "500"
 };

@@ -100,13 +100,12 @@ FoldersInUse& folders_in_use() {
 
 const OwnFolders& folders_of_version(const SuiteSpec& suite, FolderUse use = FolderUse::usual) {
   const std::lock_guard lock(folders_in_use().mutex);
-  return folders_in_use()
-      .all[FoldersInUse::key_of(suite, suite.prepare == empty_own_folders ? FolderUse::first_run : use)];
+  return folders_in_use().all[FoldersInUse::key_of(suite, measures_first_runs(suite) ? FolderUse::first_run : use)];
 }
 
-bool measures_first_runs(const SuiteSpec& suite) {
-  const std::lock_guard lock(folders_in_use().mutex);
-  return folders_in_use().all.contains(FoldersInUse::key_of(suite, FolderUse::first_run));
+bool belongs_to_runtime(const fs::path& entry) {
+  const std::string name = entry.filename();
+  return name == "node-compile-cache" || name.starts_with("v8-compile-cache") || name.starts_with("hsperfdata_");
 }
 
 }  // namespace
@@ -127,20 +126,20 @@ std::string second_temporary_folder(const SuiteSpec& suite) {
   return folders_of_version(suite, FolderUse::second_process).short_temporary_path();
 }
 
-std::string left_in_own_folders(const SuiteSpec& suite) {
-  if (measures_first_runs(suite)) return "";
+bool has_left_own_files(const SuiteSpec& suite) {
   const OwnFolders& folders = folders_of_version(suite);
-  for (const auto& [name, folder] : {std::pair("$XDG_CACHE_HOME/", &folders.cache), {"$TMPDIR/", &folders.temporary}}) {
+  for (const TemporaryFolder* folder : {&folders.cache, &folders.temporary}) {
     std::error_code ignored;
-    const fs::directory_iterator first(folder->path, ignored);
-    if (first != fs::directory_iterator()) return name + first->path().filename().string();
+    for (const fs::directory_entry& entry : fs::directory_iterator(folder->path, ignored)) {
+      if (!belongs_to_runtime(entry.path())) return true;
+    }
   }
-  return "";
+  return false;
 }
 
 std::string run_prepare(const SuiteSpec& suite, const Command& command) {
   if (suite.prepare.empty()) return "";
-  if (suite.prepare == empty_own_folders) {
+  if (measures_first_runs(suite)) {
     const OwnFolders& folders = folders_of_version(suite);
     for (const TemporaryFolder* folder : {&folders.temporary, &folders.cache}) {
       std::error_code fs_error;
@@ -149,12 +148,13 @@ std::string run_prepare(const SuiteSpec& suite, const Command& command) {
         if (fs_error) return "what it left in " + entry.path().string() + " can't be removed: " + fs_error.message();
       }
     }
-    return "";
+    if (suite.prepare == empty_own_folders) return "";
   }
   Command prepare;
   prepare.arguments = {"/bin/sh", "-c", suite.prepare};
   prepare.folder = command.folder;
   prepare.added = command.added;
+  prepare.removed = command.removed;
   const std::string failure = how_it_ended(run(prepare, {suite.limit_s, "", 0, {}, suite.limit_from}));
   return failure.empty() ? "" : "its prepare command failed: " + failure;
 }

@@ -17,12 +17,14 @@ void use_own_folders(Command& command, const SuiteSpec& suite);
 // processes get the same seed, so they'd choose the same file names.
 std::string second_temporary_folder(const SuiteSpec& suite);
 
-// A suite with this `prepare` command has a second pair of folders, which are emptied before each of its runs.
+// A suite whose `prepare` command begins with this line has a second pair of folders, which are emptied before each of
+// its runs.
 inline constexpr const char* empty_own_folders = ": empty the folders of this version";
+inline bool measures_first_runs(const SuiteSpec& suite) { return suite.prepare.starts_with(empty_own_folders); }
+inline constexpr const char* first_run_suffix = " (first run)";
 
-// Returns an entry that the suite has left in one of its folders, such as "$XDG_CACHE_HOME/lint". Returns "" if both
-// are empty, or if first runs are measured, too.
-std::string left_in_own_folders(const SuiteSpec& suite);
+// Whether the suite has left anything in its folders, apart from what a runtime keeps there for itself.
+bool has_left_own_files(const SuiteSpec& suite);
 
 // Runs the suite's `prepare` command, if it has one, with the folder and the variables of `command`. Returns why it
 // failed, or "".

@@ -121,7 +121,9 @@ SampleOptions sample_options(const AdapterRequest& request) {
   const double count = double(lengths_s.size());
   if (request.is_plain) {
     const double mean_s = std::accumulate(lengths_s.begin(), lengths_s.end(), 0.0) / count;
-    const double seconds = request.seconds * std::min(1.0, max_plain_runs / count);
+    constexpr double default_samples = 100;
+    const double own_s = std::min(default_samples * mean_s, request.own_length_limit_s);
+    const double seconds = std::max(own_s, request.seconds * std::min(1.0, max_plain_runs / count));
     return {std::max<std::int64_t>(min_catch2_samples, std::llround(seconds / mean_s)), plain_warm_up_ms};
   }
   const double seconds = request.seconds * std::clamp(double(request.benchmarks.size()) / count, min_share, 1.0);

@@ -34,6 +34,7 @@ namespace {
 // Code that allocates needs tens of milliseconds in each process until the garbage collector has settled. Two identical
 // versions differed by 20 % with repetitions of 20 ms, and by 4 % with 60 ms (Go 1.19).
 constexpr double min_repetition_s = 0.06;
+constexpr double default_benchtime_s = 1;
 constexpr double overshoot = 1.2;  // Go and overlay/own_rounds.go aim at this multiple of -benchtime
 
 // Go matches each part between slashes separately. The importer prefixes the package if a name occurs in several
@@ -98,8 +99,7 @@ std::string all_processors() {
 }
 
 // On a shared core, a garbage collector that assumes more cores only gets in the way of the measuring thread:
-// allocating took twice as long, and its times varied three times as much. Plain runs get one processor, too, because
-// with more, the clock mistakes most of a sleep for waiting (own_time_linux.go).
+// allocating took twice as long, and its times varied three times as much. The plain pair gets all of them.
 std::string processors_of(const Command& command, bool shares_core) {
   const std::string given = configured_processors(command);
   return !given.empty() ? given : shares_core ? "1" : all_processors();
@@ -181,7 +181,11 @@ void prepare_command(const AdapterRequest& request, Command& command) {
     for (const std::string& name : request.left_out) skipped += (skipped.empty() ? "" : "|") + pattern_of(name);
     if (!skipped.empty()) command.arguments.push_back("-test.skip=" + skipped);
   } else {
-    const double run_s = request.seconds / (request.is_plain ? overshoot : double(request.repetitions));
+    const bool has_own_length = request.own_length_limit_s > 0;
+    const double run_s = has_own_length
+                             ? default_benchtime_s
+                             : request.seconds / (request.is_plain ? overshoot : double(request.repetitions));
+    if (has_own_length) command.added["SWARMPERF_OWN_LENGTH_LIMIT"] = fmt::format("{}s", request.own_length_limit_s);
     if (users_time.empty() && request.calls > 0)
       command.arguments.push_back(fmt::format("-test.benchtime={}x", request.calls));
     if (users_time.empty() && request.calls == 0)
@@ -373,7 +377,8 @@ RUNTIME_HABITS({.kind = SuiteKind::go,
                                 "swarmperf build the benchmarks, with Go 1.16 to 1.27",
                 .stays_in_step = true,
                 .has_sub_benchmarks = true,
-                .counts_untimed_setup = true});
+                .counts_untimed_setup = true,
+                .default_run_s = overshoot * default_benchtime_s});
 
 }  // namespace
 }  // namespace harness::go_suite

@@ -34,6 +34,8 @@ const (
 	ownMaxSetups = 4
 	// A version that takes its turn second runs as many iterations as the first, unless that would take this many times too long.
 	ownMaxOverrun = 8
+	// In a plain run, it does so if its own choice is within this factor.
+	ownMaxRatio = 1.5
 )
 
 var (
@@ -44,6 +46,8 @@ var (
 	ownChosen        = map[string]int{} // the iterations of each benchmark's result, which its repetitions use again
 	ownRounds        int64              // in all benchmarks so far
 	ownRound         ownRoundState
+
+	ownLengthLimit, _ = time.ParseDuration(os.Getenv("SWARMPERF_OWN_LENGTH_LIMIT")) // 0 unless the benchmark runs as long as in a plain run
 )
 
 // ownMessage is what the versions of a pair tell each other. Only the message at the end of a round has a cost.
@@ -223,6 +227,9 @@ func (r *ownRoundState) next() int {
 	if theirs, isThere := r.meet(ownMaxSetups+1, cost, timed); isThere {
 		cost, timed = time.Duration(math.Max(float64(cost), float64(theirs.cost))), time.Duration(math.Min(float64(timed), float64(theirs.timed)))
 	}
+	if isLoop := r.call == 0; ownLengthLimit > 0 && !isLoop {
+		return r.nextOfPlainRun(cost, timed)
+	}
 	wanted, enough := r.b.benchTime.d, r.b.benchTime.d
 	if wanted < ownLongRun {
 		enough = enough * 2 / 3
@@ -260,6 +267,24 @@ func (r *ownRoundState) next() int {
 	}
 	r.previousN, r.previousCost = r.n, cost
 	return int(math.Min(math.Max(math.Min(n, ownMaxGrowth*float64(r.n)), float64(least)), ownMaxIterations))
+}
+
+// nextOfPlainRun takes the same steps as Go's own search, because a cost may only come after that many calls. It ends sooner if
+// the benchmark spends so long with its timer stopped that a round would exceed the limit.
+func (r *ownRoundState) nextOfPlainRun(cost, timed time.Duration) int {
+	if r.number == 1 {
+		r.known = ownEarlierIterations(r.key())
+	}
+	growth := math.Min(ownOvershoot*float64(r.b.benchTime.d)/float64(timed+1), float64(ownLengthLimit)/float64(cost+1))
+	if growth <= ownOvershoot || r.n >= ownMaxIterations || (r.number > 1 && r.n == r.known && growth <= ownMaxRatio) {
+		return 0
+	}
+	n := math.Min(math.Max(math.Min(growth, ownMaxGrowth)*float64(r.n), float64(r.n+1)), ownMaxIterations)
+	// The time of an operation may depend on their number, so versions of about the same speed end with the same one.
+	if known := float64(r.known); growth <= ownMaxGrowth && r.known > r.n && known <= ownMaxRatio*n && n <= ownMaxRatio*known {
+		return r.known
+	}
+	return int(n)
 }
 
 func (r *ownRoundState) remember() {

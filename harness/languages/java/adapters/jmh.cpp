@@ -111,7 +111,9 @@ void prepare_measurement(const AdapterRequest& request, const std::vector<std::s
   const std::string forks = take_option(command, "-f");
   const bool has_hook = forks != "0" && load_hook(request, users_options, command);
   // JMH times an iteration by the wall clock, so on a shared core the benchmark only runs for half of the iteration.
-  const double iteration_s = request.is_plain ? request.seconds * (request.shares_core ? 2 : 1)
+  // The hook shortens a plain run if the benchmark declares less time.
+  const double plain_s = std::max(request.seconds, request.own_length_limit_s);
+  const double iteration_s = request.is_plain ? plain_s * (request.shares_core ? 2 : 1)
                                               : std::max(min_jmh_iteration_s, request.seconds / measured_iterations);
   add_option(command, "-f", forks.empty() ? "1" : forks, ' ');
   add_option(command, "-wf", "0", ' ');
@@ -288,7 +290,7 @@ ADAPTER({.kind = SuiteKind::jmh,
          .version = 2,
          .tested = {{"Java", "8", "25", version}}});
 // Starting and warming up Java takes far longer than measuring, so shorter pairs would save nothing.
-RUNTIME_HABITS({.kind = SuiteKind::jmh, .first_share = 1});
+RUNTIME_HABITS({.kind = SuiteKind::jmh, .first_share = 1, .default_run_s = 5});
 
 }  // namespace
 }  // namespace harness::jmh_suite

@@ -95,8 +95,8 @@ bool load_hook(const AdapterRequest& request, const std::vector<std::string>& us
   const fs::path folder = fs::path(request.answer).parent_path();
   const std::string& name = request.benchmarks[0].suite_name;
   const std::string key = hash_text(fmt::format("{}\n{}\n{}", command.folder, fmt::join(command.arguments, " "), name));
-  std::ofstream(folder / "request") << fmt::format("{}\n{}/{}\n{}\n", name, session_folder(), key,
-                                                   fmt::join(users_options, " "));
+  std::ofstream(folder / "request") << fmt::format("{}\n{}/{}\n{}\n{}\n", name, session_folder(), key,
+                                                   fmt::join(users_options, " "), request.seconds);
   add_jvm_option(command, fmt::format("\"-javaagent:{}\"", jar));
   command.arguments.insert(command.arguments.end(), {"-prof", std::string(hook_profiler) + folder.string()});
   return true;

@@ -74,11 +74,23 @@ public final class Hook implements ExternalProfiler, InternalProfiler {
       if (!request.userGave("-i")) set(params.getMeasurement(), "count", declared.getMeasurementIterations().orElse(1));
       return Collections.emptyList();
     }
+    if (!request.userGave("-r")) shortenToDeclaredTime(params.getMeasurement(), declared);
     TimeValue time =
         request.userGave("-w") ? params.getWarmup().getTime() : declared.getWarmupTime().orElse(Defaults.WARMUP_TIME);
     boolean isDeclared = declared.getWarmupIterations().hasValue() || declared.getWarmupTime().hasValue()
         || request.userGave("-wi") || request.userGave("-w");
     return Arrays.asList("-D" + ASKED_S + "=" + count * seconds(time), "-D" + IS_DECLARED + "=" + isDeclared);
+  }
+
+  // For a plain pair, swarmperf asks for the longest time that a benchmark may have. Shorter runs stay as they are.
+  private void shortenToDeclaredTime(IterationParams timed, BenchmarkListEntry declared) {
+    double askedS = seconds(timed.getTime());
+    if (askedS <= 2 * request.minTimedS) return;
+    int count = request.userGave("-i") ? timed.getCount()
+        : declared.getMeasurementIterations().orElse(Defaults.MEASUREMENT_ITERATIONS);
+    double declaredS = count * seconds(declared.getMeasurementTime().orElse(Defaults.MEASUREMENT_TIME));
+    double totalS = Math.max(request.minTimedS, Math.min(askedS, declaredS));
+    set(timed, "timeValue", TimeValue.milliseconds(Math.round(1000 * totalS / timed.getCount())));
   }
 
   // The other version mustn't wait for one that has failed.

@@ -16,6 +16,7 @@ final class Request {
   final File neededWarmUp;  // The first process of the benchmark writes this file, and later ones read it.
   final boolean isTrial = System.getenv("SWARMPERF_FUNCTIONS") != null;  // A trial's time isn't used.
   final long warmUpDeadlineMs;
+  final double minTimedS;  // A benchmark that declares less time is timed for this long anyway.
   private final List<String> usersOptions;
   private final String folder, otherFolder = System.getenv("SWARMPERF_BESIDE");
 
@@ -25,6 +26,7 @@ final class Request {
     name = lines[0];
     neededWarmUp = new File(lines[1]);
     usersOptions = Arrays.asList(lines[2].split(" "));
+    minTimedS = Double.parseDouble(lines[3]);
     String limit = System.getenv("SWARMPERF_LIMIT_S");
     double limitS = limit == null ? 60 : Double.parseDouble(limit);
     // The timed part and @TearDown need some of the limit. On a busy machine, the JVMs end as slowly as they started.

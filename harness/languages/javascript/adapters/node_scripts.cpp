@@ -25,9 +25,13 @@ Adapter adapter_for(SuiteKind kind, const char* oldest, const char* newest, cons
 const AdapterRegistration benchmarkjs(adapter_for(SuiteKind::benchmarkjs, "2", "2", "benchmark"));
 const AdapterRegistration mitata(adapter_for(SuiteKind::mitata, "1", "1", "mitata"));
 const AdapterRegistration tinybench(adapter_for(SuiteKind::tinybench, "2", "6", "tinybench"));
-const RuntimeTraitsRegistration benchmarkjs_traits({.kind = SuiteKind::benchmarkjs, .stays_in_step = true});
-const RuntimeTraitsRegistration mitata_traits({.kind = SuiteKind::mitata, .stays_in_step = true});
-const RuntimeTraitsRegistration tinybench_traits({.kind = SuiteKind::tinybench, .stays_in_step = true});
+const RuntimeTraitsRegistration benchmarkjs_traits({.kind = SuiteKind::benchmarkjs,
+                                                    .stays_in_step = true,
+                                                    .default_run_s = 5});
+const RuntimeTraitsRegistration mitata_traits({.kind = SuiteKind::mitata, .stays_in_step = true, .default_run_s = 0.7});
+const RuntimeTraitsRegistration tinybench_traits({.kind = SuiteKind::tinybench,
+                                                  .stays_in_step = true,
+                                                  .default_run_s = 1.2});
 
 }  // namespace
 }  // namespace harness::node_scripts

@@ -160,7 +160,7 @@ ADAPTER({.kind = SuiteKind::vitest,
          .skipped = [](const AdapterRequest& request, const Outcome&) { return skips_of(vitest_results(request)); },
          .failed = failed_benchmarks,
          .reports_unawaited_work = true});
-RUNTIME_HABITS({.kind = SuiteKind::vitest, .stays_in_step = true});
+RUNTIME_HABITS({.kind = SuiteKind::vitest, .stays_in_step = true, .default_run_s = 0.6});
 
 }  // namespace
 }  // namespace harness::vitest_suite

@@ -8,7 +8,7 @@ import {nextTurn} from "./live_heap.mjs";
 import {median} from "./median.mjs";
 import {PlainRun} from "./plain_run.mjs";
 import {startProfile} from "./profile.mjs";
-import {isPlain, isQuick, isShort, seconds, tell, writeResult} from "./question.mjs";
+import {isPlain, isQuick, isShort, ownLengthLimit, seconds, tell, writeResult} from "./question.mjs";
 import {RetentionBatches, retentionSeconds} from "./retention.mjs";
 import {startSummary} from "./shared_core.mjs";
 import {WatchedCalls, isWatchingCalls, timeLateWork} from "./unawaited.mjs";
@@ -88,10 +88,11 @@ class SteadyBatches {
 }
 
 // Measures one benchmark. next() returns the number of operations of the next batch, or 0 at the end, and add() takes
-// the seconds of that batch. `askedWarmUp` is the suite's own warm-up, in seconds.
-export function startBatches(askedWarmUp = 0) {
+// the seconds of that batch. `own` says how the tool would run the benchmark: its `warmUp` and its `seconds`, and at least how many `calls`.
+export function startBatches({warmUp = 0, ...own} = {}) {
   if (isWatchingCalls) return new WatchedCalls();
-  const limit = warmUpLimit(askedWarmUp), timed = isPlain ? new PlainRun(seconds, now, limit) : new SteadyBatches(limit);
+  const limit = warmUpLimit(warmUp);
+  const timed = isPlain ? new PlainRun(seconds, now, limit, {...own, limit: ownLengthLimit}) : new SteadyBatches(limit);
   const batches = retentionSeconds > 0 ? new RetentionBatches() : isCounting ? new CountedBatches(timed) : timed;
   const stopFunctions = [startFunctions(), startProfile(), startSummary(now)].reverse();
   return {
@@ -106,16 +107,16 @@ export function startBatches(askedWarmUp = 0) {
 
 // The next two functions measure one benchmark. `timeBatch` runs the given number of operations and returns the elapsed
 // seconds; for measured(), it may return a promise.
-export function measuredAtOnce(timeBatch, askedWarmUp = 0) {
-  const batches = startBatches(askedWarmUp);
+export function measuredAtOnce(timeBatch, own = {}) {
+  const batches = startBatches(own);
   for (let operations = batches.next(); operations > 0; operations = batches.next()) batches.add(timeBatch(operations));
   return batches.result();
 }
 
-export async function measured(timeBatch, askedWarmUp = 0) {
+export async function measured(timeBatch, own = {}) {
   if (isWatchingCalls) return timeLateWork(timeBatch);
   if (retentionSeconds > 0) return new RetentionBatches().runWithEventLoop(timeBatch);
-  const batches = startBatches(askedWarmUp);
+  const batches = startBatches(own);
   for (let operations = batches.next(); operations > 0; operations = batches.next()) batches.add(await timeBatch(operations));
   return batches.result();
 }

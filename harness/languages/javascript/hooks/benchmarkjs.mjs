@@ -51,7 +51,7 @@ export function observeBenchmarkJs(Benchmark) {
 
   // A deferred call ends with resolve(), which starts the next one until the count is reached. Raising the count there keeps
   // the tool's loop going for as many batches as are needed.
-  function measureDeferred(bench, name) {
+  function measureDeferred(bench, name, own) {
     const {resolve} = Benchmark.Deferred.prototype;
     let batches, start = 0;
     const end = (result) => {
@@ -63,7 +63,7 @@ export function observeBenchmarkJs(Benchmark) {
       const running = this.benchmark;
       if (running._original !== bench || this.cycles + 1 < running.count) return resolve.call(this);
       batches?.add(now() - start);
-      batches ??= startBatches();
+      batches ??= startBatches(own);
       // A function that resolves at once would otherwise fill the stack.
       setImmediate(() => {
         const operations = batches.next();
@@ -76,20 +76,21 @@ export function observeBenchmarkJs(Benchmark) {
     once(bench, "abort", () => end(failure(bench.error ?? "it was aborted")));
   }
 
-  function measure(bench, name) {
+  function measure(bench, name, own) {
     const copy = run.call(silentCopy(bench, briefSettings), {async: false});
-    tellSynchronous(name, copy.error ? failure(copy.error) : measuredAtOnce(loopOf(copy)), () => measured(loopOf(copy)));
+    tellSynchronous(name, copy.error ? failure(copy.error) : measuredAtOnce(loopOf(copy), own), () => measured(loopOf(copy)));
   }
 
   Benchmark.prototype.run = function (options) {
     if (this._original) return run.call(this, options);  // the tool's own copy
     const name = names.get(this) ?? nameOf(this.name ?? `#${this.id}`);
+    const own = {seconds: this.maxTime, calls: this.minSamples};
     // The suite's listeners for this event may prepare the benchmark, or cancel it.
     once(this, "start", (event) => {
       if (!wants(name)) return;
       announce(name);
       if (event.cancelled) tell(name, skip("a listener cancels it"));
-      else (this.defer ? measureDeferred : measure)(this, name);
+      else (this.defer ? measureDeferred : measure)(this, name, own);
     });
     return run.call(withSettings(briefSettings, this), options);
   };

@@ -5,6 +5,8 @@ import {isPromise, loopAround, loopWithArguments} from "./loops.mjs";
 import {announce, failure, inAskedOrder, nameOf, tell, wants} from "./question.mjs";
 import {retentionSeconds} from "./retention.mjs";
 
+const defaultLength = {seconds: 0.642, calls: 12};  // mitata's min_cpu_time and min_samples
+
 // Yields every combination of argument values, with the first argument changing fastest.
 function* combinations(lists) {
   const [[name, values], ...others] = [...Object.entries(lists).reverse(), [null, [null]]];
@@ -28,14 +30,14 @@ function labelOf(name, chosen) {
 const isGenerator = (fn) => /Generator/.test(fn.constructor.name);
 
 // Measures a benchmark of the form (state) => { for (const _ of state) work(); }, whose iterator controls the batches.
-async function measureIterations(fn, get) {
+async function measureIterations(fn, get, own) {
   if (retentionSeconds > 0) {  // The event loop can't turn inside of the benchmark's own loop, so each batch is a call.
     return measured((operations) => {
       const iterate = () => new Array(operations).values();
       return fn({get, [Symbol.iterator]: iterate, [Symbol.asyncIterator]: iterate});
     });
   }
-  const batches = startBatches(), notDone = {done: false, value: undefined};
+  const batches = startBatches(own), notDone = {done: false, value: undefined};
   let remaining = 0, start = 0;
   const iterator = {
     next() {
@@ -72,7 +74,7 @@ function severalCalls(fn, makers, count, isAsync) {
 
 // Measures a function, or an object that also has functions to generate its arguments. A function named `manual` returns its own
 // duration in nanoseconds.
-async function measureCalls(yielded, concurrency = 1) {
+async function measureCalls(yielded, own, concurrency = 1) {
   const fn = typeof yielded === "function" ? yielded : yielded?.bench ?? yielded?.manual;
   if (typeof fn !== "function") throw new TypeError("the generator yields no function");
   const makers = typeof yielded === "function" ? [] : Array.from({length: fn.length}, (_, i) => yielded[i]);
@@ -89,17 +91,17 @@ async function measureCalls(yielded, concurrency = 1) {
         elapsed += (await fn(...values)) / 1e9;
       }
       return elapsed;
-    });
+    }, own);
   }
-  if (concurrency > 1) return measured(severalCalls(fn, makers, concurrency, isAsync));
-  return measured(makers.length > 0 ? loopWithArguments(fn, makers, isAsync) : loopAround(fn, undefined, isAsync));
+  if (concurrency > 1) return measured(severalCalls(fn, makers, concurrency, isAsync), own);
+  return measured(makers.length > 0 ? loopWithArguments(fn, makers, isAsync) : loopAround(fn, undefined, isAsync), own);
 }
 
-async function measureCase({fn, args, concurrency}) {
+async function measureCase({fn, args, concurrency, own = defaultLength}) {
   const get = (name) => args[name];
-  if (!isGenerator(fn)) return fn.length > 0 ? measureIterations(fn, get) : measureCalls(fn, concurrency);
+  if (!isGenerator(fn)) return fn.length > 0 ? measureIterations(fn, get, own) : measureCalls(fn, own, concurrency);
   const generator = fn({get}), {value} = await generator.next();
-  const result = await measureCalls(value, concurrency ?? value?.concurrency ?? args.concurrency);
+  const result = await measureCalls(value, own, concurrency ?? value?.concurrency ?? args.concurrency);
   await generator.next();
   return result;
 }
@@ -171,7 +173,8 @@ export function observeMitata(tool) {
   };
 
   const measure = async (fn, options = {}) => {
-    const one = {name: nameOf("measure", fn.name), fn, args: options.args ?? {}, concurrency: options.concurrency, run: {}};
+    const own = {seconds: options.min_cpu_time / 1e9 || defaultLength.seconds, calls: options.min_samples ?? defaultLength.calls};
+    const one = {name: nameOf("measure", fn.name), fn, args: options.args ?? {}, concurrency: options.concurrency, own, run: {}};
     await runCases([one]);
     if (!one.run.stats) throw one.run.error;
     return one.run.stats;

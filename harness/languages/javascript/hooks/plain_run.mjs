@@ -9,6 +9,7 @@ const maxDurationFactor = 2;  // limits the run to this multiple of the measurin
 
 export class PlainRun {
   #seconds;
+  #own;
   #now;
   #warmUpLimit;
   #warmUp;
@@ -19,7 +20,9 @@ export class PlainRun {
   #started;
   #batchStarted = 0;
 
-  constructor(seconds, now, limit = warmUpLimit()) {
+  // The run lasts `seconds`. If the tool would take more `own.seconds` or `own.calls`, it goes on, for up to `own.limit` seconds in all.
+  constructor(seconds, now, limit = warmUpLimit(), own = {}) {
+    this.#own = {seconds: 0, calls: 0, limit: 0, ...own};
     this.#warmUpLimit = limit;
     this.#warmUp = new WarmUp(limit);
     this.#seconds = seconds;
@@ -30,8 +33,10 @@ export class PlainRun {
   // Returns the number of operations of the next batch, or 0 at the end.
   next() {
     this.#batchStarted = this.#now();
-    const isOver = this.#total >= this.#seconds || this.#batchStarted - this.#started >= maxDurationFactor * this.#seconds;
-    return this.#isWarm && this.#calls > 0 && isOver ? 0 : this.#operations;
+    const spent = this.#batchStarted - this.#started, own = this.#own;
+    const isOver = this.#total >= this.#seconds || spent >= maxDurationFactor * this.#seconds;
+    const wouldToolGoOn = (this.#total < own.seconds || this.#calls < own.calls) && spent < own.limit;
+    return this.#isWarm && this.#calls > 0 && isOver && !wouldToolGoOn ? 0 : this.#operations;
   }
 
   add(elapsed) {
@@ -47,7 +52,7 @@ export class PlainRun {
       this.#started = this.#now();
     }
     // Both versions end together, because neither overshoots.
-    const nextSeconds = this.#isWarm ? Math.min(batchSeconds, this.#seconds - this.#total) : batchSeconds;
+    const nextSeconds = this.#isWarm && this.#own.limit === 0 ? Math.min(batchSeconds, this.#seconds - this.#total) : batchSeconds;
     const wanted = Math.ceil(this.#operations * nextSeconds / Math.max(elapsed, ended - this.#batchStarted, 1e-9));
     this.#operations = Math.min(Math.max(wanted, 1), 10 * this.#operations);
   }

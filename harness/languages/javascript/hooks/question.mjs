@@ -7,6 +7,7 @@ import {fileNameInVitest, isInVitest, pathInVitest, projectOfVitest} from "./vit
 
 const question = JSON.parse(readFileSync(process.env.SWARMPERF_QUESTION, "utf8"));
 const {wanted, seconds, answer, is_plain: isPlain, is_short: isShort, is_in_pair: isInPair, left_out: leftOut = []} = question;
+export const ownLengthLimit = question.own_length_limit ?? 0;
 const remaining = new Set(wanted), nameCounts = new Map();
 
 // Whether each benchmark runs only once, so that it's listed.

@@ -45,7 +45,11 @@ function loopOf(task, {bench, fn, options}, {first, isAsync, waits}) {
   return isAsync && bench.concurrency === "task" && calls > 1 && calls < Infinity ? concurrently(loop, calls) : loop;
 }
 
-const askedWarmUpOf = ({bench}) => (settingsOf(bench).warmupTime ?? 0) / 1000;
+function ownLengthOf({bench}) {
+  const {warmupTime = 0, time = 0, iterations = 0} = settingsOf(bench);
+  return {warmUp: warmupTime / 1000, seconds: (warmupTime + time) / 1000, calls: iterations};
+}
+
 const isAborted = ({bench, options}) => options.signal?.aborted || settingsOf(bench).signal?.aborted;
 
 // A hook that reads its mode may do something only in the warm-up.
@@ -59,7 +63,7 @@ async function measureTask(task, known) {
   await beforeEach?.call(task, "run");
   const returned = known.fn.call(task), first = await returned;
   await afterEach?.call(task, "run");
-  const result = await measured(loopOf(task, known, {first, isAsync: isPromise(returned), waits: true}), askedWarmUpOf(known));
+  const result = await measured(loopOf(task, known, {first, isAsync: isPromise(returned), waits: true}), ownLengthOf(known));
   await afterAll?.call(task, "run");
   await teardown?.(task, "run");
   return result;
@@ -73,7 +77,7 @@ function measureTaskSync(task, known) {
   const first = known.fn.call(task);
   if (isPromise(first)) throw new Error("runSync() can't run a task that returns a promise");
   afterEach?.call(task, "run");
-  const result = measuredAtOnce(loopOf(task, known, {first, isAsync: false, waits: false}), askedWarmUpOf(known));
+  const result = measuredAtOnce(loopOf(task, known, {first, isAsync: false, waits: false}), ownLengthOf(known));
   afterAll?.call(task, "run");
   teardown?.(task, "run");
   return result;

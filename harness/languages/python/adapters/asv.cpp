@@ -88,7 +88,7 @@ ADAPTER({.kind = SuiteKind::asv,
          .tested = {{"asv", "0.5", "0.6", version}},
          .failed = [](const AdapterRequest& request, const Outcome&) { return unfinished_benchmarks(request); },
          .reports_unawaited_work = true});
-RUNTIME_HABITS({.kind = SuiteKind::asv, .stays_in_step = true});
+RUNTIME_HABITS({.kind = SuiteKind::asv, .stays_in_step = true, .default_run_s = 0.2});
 
 }  // namespace
 }  // namespace harness::asv_suite

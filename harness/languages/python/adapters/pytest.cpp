@@ -66,10 +66,13 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   std::string selected;
   for (const Benchmark& b : request.benchmarks)
     selected += (selected.empty() ? "" : " or ") + keyword_expression_of(b.suite_name);
-  if (!is_listing) command.arguments.insert(command.arguments.end(), {"-k", selected});
+  constexpr std::size_t max_keywords = 50;  // pytest parses them recursively, and the plugin selects the tests anyway.
+  if (!is_listing && request.benchmarks.size() <= max_keywords)
+    command.arguments.insert(command.arguments.end(), {"-k", selected});
   command.arguments.insert(command.arguments.end(),
                            {"--benchmark-enable", "--benchmark-only", "--benchmark-json=" + request.answer,
                             "--benchmark-storage=" + folder});
+  if (request.own_length_limit_s > 0) return;
   add_option(command, "--benchmark-max-time", fmt::format("{:.6f}", is_listing ? 1e-6 : request.seconds));
   add_option(command, "--benchmark-min-rounds", is_listing || request.is_plain ? "1" : "3");
 }
@@ -162,7 +165,7 @@ ADAPTER({.kind = SuiteKind::pytest,
          .skipped = skipped_tests,
          .failed = [](const AdapterRequest& request, const Outcome&) { return unfinished_benchmarks(request); },
          .reports_unawaited_work = true});
-RUNTIME_HABITS({.kind = SuiteKind::pytest, .stays_in_step = true});
+RUNTIME_HABITS({.kind = SuiteKind::pytest, .stays_in_step = true, .default_run_s = 1});
 
 }  // namespace
 }  // namespace harness::pytest_suite

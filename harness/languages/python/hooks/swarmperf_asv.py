@@ -23,7 +23,7 @@ from swarmperf_beside import timed_part  # noqa: E402
 from swarmperf_functions import recorder  # noqa: E402
 from swarmperf_stacks import sampling_stacks  # noqa: E402
 from swarmperf_threads import descendants_of, let_threads_rest, threads_of, watching_threads  # noqa: E402
-from swarmperf_timing import HAS_JIT, SHORTEST_JIT_RUN_S, calls_per_batch, run_for, warm_up, with_waiting  # noqa: E402
+from swarmperf_timing import HAS_JIT, SHORTEST_JIT_RUN_S, OwnLength, calls_per_batch, run_for, warm_up, with_waiting  # noqa: E402
 from swarmperf_unawaited import watched  # noqa: E402
 
 try:
@@ -37,6 +37,7 @@ except ImportError:
     SkipNotImplemented = ()  # type: ignore[assignment,misc]
 
 BATCHES = 10  # two versions are compared batch by batch only if both have the same number of batches
+DEFAULT_SAMPLES = 10
 
 import_module = importlib.import_module  # A listing replaces the original.
 
@@ -79,7 +80,13 @@ def list_all() -> None:
             print("asv benchmark: " + name, flush=True)
 
 
-def use_own_timing(benchmark: Any, seconds: float, asked_warm_up_s: float) -> None:
+def own_samples(benchmark: Any) -> Tuple[int, float]:
+    """Returns how many samples asv would take, and the seconds of each. `repeat` is a count, or the lowest and highest count and a time."""
+    repeat = getattr(benchmark, "repeat", 0) or DEFAULT_SAMPLES
+    return int(repeat[1] if isinstance(repeat, (tuple, list)) else repeat), getattr(benchmark, "sample_time", 0)
+
+
+def use_own_timing(benchmark: Any, seconds: float, asked_warm_up_s: float, samples: int, sample_s: float) -> None:
     """Adds our warm-up to asv's loop, or replaces that loop with a plain run, whose garbage collector stays on."""
     if question["is_plain"]:
         for module in timeit, sys.modules[type(benchmark).__module__]:
@@ -89,9 +96,10 @@ def use_own_timing(benchmark: Any, seconds: float, asked_warm_up_s: float) -> No
         benchmark.has_settled = warm_up(timer.timeit, number, asked_warm_up_s)
         if not question["is_plain"]:
             return type(benchmark).benchmark_timing(benchmark, timer, *limits, number=number, **others)
+        own = OwnLength(0 if number else samples * sample_s, samples * max(number, 1))
         if isinstance(timer, timeit.Timer):
             number = number or calls_per_batch(timer)
-        total, calls = run_for(seconds, timer.timeit, number)
+        total, calls = run_for(seconds, timer.timeit, number, own, question.get("own_length_limit", 0))
         return [total], calls
 
     benchmark.benchmark_timing = benchmark_timing
@@ -157,7 +165,7 @@ def measure(name: str) -> Dict[str, Any]:
         warmup_time = min(0.1, seconds / 4)
         sample_time = min(0.01, seconds / (3 * BATCHES))
 
-    asked_warm_up_s = getattr(benchmark, "warmup_time", 0)
+    asked_warm_up_s, asked_samples = getattr(benchmark, "warmup_time", 0), own_samples(benchmark)
     if benchmark.type == "time":
         benchmark._attr_sources.insert(0, Limits)
     cache = set_up_cache(benchmark)
@@ -171,7 +179,7 @@ def measure(name: str) -> Dict[str, Any]:
     if benchmark.type == "time" and has_own_timer and (question["is_in_pair"] or question["is_plain"]):
         benchmark.timer = with_waiting(benchmark.timer)
     if benchmark.type == "time" and (question["is_plain"] or (HAS_JIT and has_own_timer)):
-        use_own_timing(benchmark, seconds, asked_warm_up_s)
+        use_own_timing(benchmark, seconds, asked_warm_up_s, *asked_samples)
     if benchmark.type == "time" and has_own_timer and JOB:
         count_allocations(benchmark, name)
     if benchmark.type == "time" and has_own_timer:

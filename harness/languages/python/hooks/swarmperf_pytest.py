@@ -22,12 +22,13 @@ from swarmperf_functions import recorder
 from swarmperf_parameters import restore_names, save_names
 from swarmperf_stacks import IS_SAMPLING, sampling_stacks
 from swarmperf_threads import let_threads_rest, watching_threads
-from swarmperf_timing import HAS_JIT, SHORTEST_JIT_RUN_S, Timer, listing_run, run_for, warm_up, with_waiting
+from swarmperf_timing import HAS_JIT, SHORTEST_JIT_RUN_S, OwnLength, Timer, listing_run, run_for, warm_up, with_waiting
 from swarmperf_unawaited import watched
 
 MIN_ROUND_S = 1e-4  # reading the clock then takes less than 1 % of a round
 WARM_UP_SHARE = 0.15  # as a fraction of the measuring time
 CODSPEED_WARM_UP_SHARE = 0.3
+CODSPEED_DEFAULT_S = 3
 EXIT_S = 0.3  # about how long pytest takes to set up its first test, report and exit
 NO_TESTS_EXIT = 5
 MOST_RUNS, MOST_RUNS_S = 20, 1.0  # limits for repeating a test with too few rounds: a count, and seconds
@@ -38,6 +39,7 @@ with open(os.environ["SWARMPERF_QUESTION"]) as file:
     question = json.load(file)
 positions = {name: position for position, name in enumerate(question["wanted"])}
 left_out = set(question.get("left_out", ()))  # These tests and files failed in an earlier listing.
+own_length_limit_s = question.get("own_length_limit", 0)
 wall_clock = time.perf_counter  # A test may replace time.perf_counter.
 has_own_loop = question["is_plain"] or not positions  # A listing has no positions.
 measured: List[Dict[str, Any]] = []
@@ -89,13 +91,13 @@ def warm_up_test(time_calls: TimedCalls, asked_s: float) -> None:
             file.write(json.dumps(current_test()) + "\n")
 
 
-def measure_plain_run(time_calls: TimedCalls, asked_warm_up_s: float) -> Tuple[float, int]:
+def measure_plain_run(time_calls: TimedCalls, asked_warm_up_s: float, own: OwnLength) -> Tuple[float, int]:
     """Returns the total time and the number of calls."""
     if not positions:
         return listing_run(time_calls)
     warm_up_test(time_calls, asked_warm_up_s)
     calls = question.get("calls", 0)
-    return (time_calls(calls), calls) if calls else run_for(question["seconds"], time_calls)
+    return (time_calls(calls), calls) if calls else run_for(question["seconds"], time_calls, own=own, own_limit_s=own_length_limit_s)
 
 
 def current_test() -> str:
@@ -114,6 +116,13 @@ def count_allocations(function: Callable[..., Any], args: Any, kwargs: Any) -> T
 def add_measured(operations: int, data: List[float]) -> None:
     test = current_test()
     measured.append({"fullname": test, "name": test, "stats": {"iterations": operations, "data": data}})
+
+
+def codspeed_length(arguments: Dict[str, Any]) -> OwnLength:
+    """Takes the arguments of WallTimeInstrument.measure(). Before version 4, a mark has no options."""
+    marked_s = getattr(arguments.get("marker_options"), "max_time", None)
+    given_ns = getattr(arguments["self"].config, "max_time_ns", None) or 0
+    return OwnLength(marked_s or 1e-9 * given_ns or CODSPEED_DEFAULT_S)
 
 
 def observe_codspeed() -> None:
@@ -150,7 +159,7 @@ def observe_codspeed() -> None:
                 time_calls = TimedCalls(time.perf_counter, function, arguments, kwargs)
                 if not has_own_loop:
                     return measure(*args, **kwargs)
-                total, calls = measure_plain_run(time_calls, 0)
+                total, calls = measure_plain_run(time_calls, 0, codspeed_length(dict(zip(parameters, args))))
             add_measured(calls, [total / calls])
             return time_calls.result
         return observed_measure
@@ -173,6 +182,7 @@ def observe_fixture(fixture_class: Any) -> None:
                 fixture._make_stats(1).update(elapsed)
                 return result
             asked_warm_up_s = fixture._max_time if fixture._warmup else 0
+            own = OwnLength(asked_warm_up_s + fixture._max_time, fixture._min_rounds)
             if question["is_in_pair"] or question["is_plain"]:
                 fixture._timer = with_waiting(fixture._timer)
             if question["is_plain"]:
@@ -191,7 +201,7 @@ def observe_fixture(fixture_class: Any) -> None:
                     if HAS_JIT:
                         warm_up_test(time_calls, asked_warm_up_s)
                     return measure(*args, **kwargs)
-                total, calls = measure_plain_run(time_calls, asked_warm_up_s)
+                total, calls = measure_plain_run(time_calls, asked_warm_up_s, own)
             fixture._make_stats(calls).update(total)
             return time_calls.result
         return observed_measure
@@ -480,5 +490,5 @@ def pytest_cmdline_main(config: Any) -> None:
         typed = {word.partition("=")[0] for word in sys.argv}
         if "--codspeed-warmup-time" not in typed:
             config.option.codspeed_warmup_time = CODSPEED_WARM_UP_SHARE * question["seconds"]
-        if "--codspeed-max-time" not in typed:
+        if "--codspeed-max-time" not in typed and not own_length_limit_s:
             config.option.codspeed_max_time = max(question["seconds"], 1e-6)

@@ -5,7 +5,7 @@ import statistics
 import sys
 import time
 import timeit
-from typing import Callable, List, Tuple
+from typing import Callable, List, NamedTuple, Tuple
 
 from swarmperf_beside import begin_together
 from swarmperf_functions import recorder
@@ -23,11 +23,23 @@ SHORTEST_JIT_RUN_S = 0.06
 LISTING_S, SLOW_CALL_S = 0.003, 0.1
 
 
-def run_for(seconds: float, time_calls: Callable[[int], float], fixed_calls: int = 0) -> Tuple[float, int]:
-    """Returns the time and the number of all calls of one unbroken run. `time_calls` times one batch."""
+class OwnLength(NamedTuple):
+    """How long a tool would run a benchmark, by the benchmark's settings or its own defaults."""
+    seconds: float = 0
+    calls: int = 0
+
+
+def run_for(seconds: float, time_calls: Callable[[int], float], fixed_calls: int = 0, own: OwnLength = OwnLength(),
+            own_limit_s: float = 0) -> Tuple[float, int]:
+    """Returns the time and the number of all calls of one unbroken run. `time_calls` times one batch.
+
+    The run lasts `seconds`. If its own length is longer, it goes on, for up to `own_limit_s` in all.
+    """
+    seconds = max(seconds, min(own.seconds, own_limit_s))
     total, calls, batch = 0.0, 0, fixed_calls or 1
     started = ended = time.perf_counter()
-    while calls == 0 or (total < seconds and ended - started < MAX_DURATION_FACTOR * seconds):
+    while (calls == 0 or (total < seconds and ended - started < MAX_DURATION_FACTOR * seconds)
+           or (calls < own.calls and ended - started < own_limit_s)):
         elapsed = time_calls(batch)
         total += elapsed
         calls += batch

@@ -8,8 +8,10 @@
 #include <mutex>
 #include <optional>
 #include <regex>
+#include <set>
 #include <sstream>
 
+#include "harness/formats/adapters/hook_request.h"
 #include "harness/formats/adapters/tool_results.h"
 #include "harness/formats/adapters/users_options.h"
 #include "harness/formats/convert.h"
@@ -32,6 +34,7 @@ constexpr double warm_up_share = 0.3;  // as a fraction of the measuring time
 // Quick mode doubles its iterations until its time is over, so it runs for between one and two times the requested
 // time.
 constexpr double quick_mode_share = 0.8;
+constexpr double calibration_run_s = 0.01;  // Only runs that count allocations are shorter.
 
 // The command lines of criterion's releases and forks differ.
 struct Dialect {
@@ -73,6 +76,27 @@ Title parse_title(const std::string& title) {
     return {name.substr(0, name.size() - 3), "", true};
   return {name, found[2]};
 }
+
+// Remembers the benchmarks whose group sets its own time, which is often many seconds.
+class OwnTimes {
+ public:
+  // Quick mode only heeds its precision after 0.1 s, so a brief run that lasts as long hasn't heeded our time.
+  void learn_from(const std::string& name, const ReportedBatch& last_of_brief_run) {
+    constexpr double min_overrun_s = 0.04, min_operations = 8;  // A single call may be that slow.
+    const auto [operations, seconds] = last_of_brief_run;
+    if (seconds < min_overrun_s || operations < min_operations) return;
+    const std::lock_guard lock(mutex_);
+    names_.insert(name);
+  }
+  bool contain_any(const std::vector<Benchmark>& benchmarks) {
+    const std::lock_guard lock(mutex_);
+    return std::ranges::any_of(benchmarks, [&](const Benchmark& b) { return names_.contains(b.suite_name); });
+  }
+
+ private:
+  std::mutex mutex_;  // Launches are prepared in several threads.
+  std::set<std::string> names_;
+} own_times;
 
 // criterion takes only one filter. The user's has selected what was listed, and ours selects among those.
 void remove_users_filter(Command& command) {
@@ -126,23 +150,27 @@ void prepare_command(const AdapterRequest& request, Command& command) {
     return dialect.takes_whole_seconds ? fmt::format("{:.0f}", std::max(1.0, std::ceil(seconds)))
                                        : fmt::format("{:.4f}", seconds);
   };
-  if (dialect.takes_whole_seconds && request.seconds < 1)
+  if (dialect.takes_whole_seconds && request.seconds < 1 && request.own_length_limit_s == 0)
     command.added[fair_clock::short_second_variable] = fmt::format("{:.0f}", 1e9 * request.seconds);
   const auto has_option = [&](const char* name) {
     return std::ranges::any_of(arguments, [&](const std::string& argument) { return argument.starts_with(name); });
   };
   // Normally, criterion derives the number of iterations from its warm-up. If one rare cost fills a short warm-up, the
-  // run has only ten iterations and never encounters that cost again. Quick mode needs no warm-up, and if it's asked
-  // for a precision that it can't reach, it runs until its time is up. Quick mode rejects --sample-size.
-  if (request.is_plain && !dialect.takes_whole_seconds && !has_option("--sample-size")) {
-    // `init` adds --quick if groups set their own times. Those times override ours, so such a run has to end early.
-    if (!has_option("--quick")) {
-      arguments.emplace_back("--quick");
-      add_option(command, "--significance-level", "1e-12", ' ');
-    }
-    add_option(command, "--measurement-time", format_time(quick_mode_share * request.seconds), ' ');
-  } else {
-    if (!has_option("--quick")) add_option(command, "--sample-size", "10", ' ');
+  // run has only ten iterations and never encounters that cost again. Quick mode needs no warm-up, and rejects
+  // --sample-size.
+  const bool has_own_length = request.own_length_limit_s > 0, has_own_time = own_times.contain_any(request.benchmarks);
+  const bool may_show_own_time = is_short_run(request) && request.seconds >= calibration_run_s;
+  const bool prefers_quick = request.is_plain || has_own_time || may_show_own_time;
+  const bool is_users_choice = has_option("--quick");
+  if (is_users_choice || (prefers_quick && !dialect.takes_whole_seconds && !has_option("--sample-size"))) {
+    if (!is_users_choice) arguments.emplace_back("--quick");
+    // With a precision that it can't reach, a run goes on until its time is up. A group's own time overrides ours.
+    const bool fills_our_time = request.is_plain && !has_own_time && !is_users_choice;
+    if (has_own_length || fills_our_time) add_option(command, "--significance-level", "1e-12", ' ');
+    const double seconds = (request.is_plain ? quick_mode_share : 1) * request.seconds;
+    if (!has_own_length) add_option(command, "--measurement-time", format_time(seconds), ' ');
+  } else if (!has_own_length) {
+    add_option(command, "--sample-size", "10", ' ');
     add_option(command, "--warm-up-time", format_time(warm_up_share * request.seconds), ' ');
     add_option(command, "--measurement-time", format_time(request.seconds), ' ');
   }
@@ -176,27 +204,6 @@ bool measures_time(const std::string& title, const std::string& output) {
   return true;
 }
 
-std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& outcome) {
-  if (!std::filesystem::exists(request.answer)) {  // criterion only prints its errors, and exits with 0
-    const std::string last_message = last_words(outcome.output + "\n" + outcome.errors);
-    throw std::runtime_error("criterion wrote no results" +
-                             (last_message.empty() ? "" : "; its last message: " + last_message));
-  }
-  std::vector<Sample> samples;
-  for (Sample& sample : joined_samples(read_criterion_by_titles(request.answer, request.is_plain))) {
-    if (!measures_time(sample.series.benchmark, outcome.output)) {
-      if (sample.series.kind != MetricKind::time) continue;  // A throughput per second would be wrong, too.
-      sample.series = foreign_series(sample.series.benchmark, "value", foreign_unit(""), sample.series.lane);
-      for (double& value : sample.values) value *= 1e9;  // The importer took the values for nanoseconds.
-    }
-    samples.push_back(std::move(sample));
-  }
-  return samples;
-}
-
-// CodSpeed's crate is a copy of criterion 0.5 with its own version numbers.
-std::string version(const Command& command) { return cargo_program(command).version_of({"criterion"}); }
-
 // Returns the samples of each title, with their numbers of iterations, which the importer drops.
 std::map<std::string, std::vector<ReportedBatch>> batches_by_title(const std::string& folder) {
   std::map<std::string, std::vector<ReportedBatch>> batches;
@@ -213,6 +220,30 @@ std::map<std::string, std::vector<ReportedBatch>> batches_by_title(const std::st
   }
   return batches;
 }
+
+std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& outcome) {
+  if (!std::filesystem::exists(request.answer)) {  // criterion only prints its errors, and exits with 0
+    const std::string last_message = last_words(outcome.output + "\n" + outcome.errors);
+    throw UnreadableResults("criterion wrote no results" +
+                            (last_message.empty() ? "" : "; its last message: " + last_message));
+  }
+  std::vector<Sample> samples;
+  for (Sample& sample : joined_samples(read_criterion_by_titles(request.answer, request.is_plain))) {
+    if (!measures_time(sample.series.benchmark, outcome.output)) {
+      if (sample.series.kind != MetricKind::time) continue;  // A throughput per second would be wrong, too.
+      sample.series = foreign_series(sample.series.benchmark, "value", foreign_unit(""), sample.series.lane);
+      for (double& value : sample.values) value *= 1e9;  // The importer took the values for nanoseconds.
+    }
+    samples.push_back(std::move(sample));
+  }
+  if (is_short_run(request)) {
+    for (const auto& [title, batches] : batches_by_title(request.answer)) own_times.learn_from(title, batches.back());
+  }
+  return samples;
+}
+
+// CodSpeed's crate is a copy of criterion 0.5 with its own version numbers.
+std::string version(const Command& command) { return cargo_program(command).version_of({"criterion"}); }
 
 std::vector<AllocationCount> read_allocations(const CountingJob& job, const Command& command,
                                               std::span<const Launch> /*launches*/) {
@@ -251,7 +282,7 @@ ADAPTER({.kind = SuiteKind::criterion,
            const Dialect dialect = dialect_of(command);
            return !dialect.is_criterion2 && !dialect.takes_whole_seconds;  // The clock jumps once in a process.
          }});
-RUNTIME_HABITS({.kind = SuiteKind::criterion, .result_mark = {"time:   [", "s]\n"}});
+RUNTIME_HABITS({.kind = SuiteKind::criterion, .result_mark = {"time:   [", "s]\n"}, .default_run_s = 5});
 
 }  // namespace
 }  // namespace harness::criterion_suite

@@ -46,6 +46,9 @@ std::string thread_count_suffix(const std::string& threads) {
 // With a fixed time limit, the first benchmark of a short run would end after a single call. So that benchmark is
 // allowed to take longer, until it has as many samples as the slowest benchmark can get in that time.
 void limit_time(const AdapterRequest& request, Command& command) {
+  // Our options would override those of a benchmark.
+  if (request.own_length_limit_s > 0)
+    return add_option(command, "--max-time", fmt::format("{:.4f}", request.own_length_limit_s));
   constexpr double min_samples = 3, max_samples = 100;  // the latter is divan's default
   double slowest_s = request.seconds / max_samples;
   for (const Benchmark& b : request.benchmarks) slowest_s = std::max(slowest_s, b.about_s);
@@ -58,7 +61,8 @@ void limit_time(const AdapterRequest& request, Command& command) {
 
 // The thread count isn't part of a path, and --threads applies to all benchmarks. A benchmark whose name has no count
 // needs its own setting, so in that case the other benchmarks run with every count that they declare.
-void select_divan_benchmarks(const std::vector<Benchmark>& benchmarks, Command& command) {
+void select_divan_benchmarks(const AdapterRequest& request, Command& command) {
+  const std::vector<Benchmark>& benchmarks = request.benchmarks;
   static const std::regex repetition(R"( #\d+$)");  // Arguments that look the same are numbered.
   std::set<std::string> paths, threads;
   for (const Benchmark& b : benchmarks) {
@@ -70,7 +74,10 @@ void select_divan_benchmarks(const std::vector<Benchmark>& benchmarks, Command& 
   if (!threads.contains("")) add_option(command, "--threads", fmt::format("{}", fmt::join(threads, ",")));
   // divan can only sort its benchmarks, so a random order becomes either ascending or descending.
   const auto sorts = [](const std::string& argument) { return argument.starts_with("--sort"); };
-  if (benchmarks.front().suite_name > benchmarks.back().suite_name && std::ranges::none_of(command.arguments, sorts))
+  const auto place_of = [&](const Benchmark& b) {
+    return std::pair(std::ranges::find(request.all, b.suite_name, &Benchmark::suite_name), b.suite_name);
+  };
+  if (place_of(benchmarks.front()) > place_of(benchmarks.back()) && std::ranges::none_of(command.arguments, sorts))
     command.arguments.emplace_back("--sortr=kind");
   remove_flags(command, {"--exact"});
   command.arguments.emplace_back("--exact");
@@ -96,7 +103,7 @@ void prepare_command(const AdapterRequest& request, Command& command) {
     return;
   }
   limit_time(request, command);
-  select_divan_benchmarks(request.benchmarks, command);
+  select_divan_benchmarks(request, command);
 }
 
 // A listing times single calls, which divan may show as 0 ns. The importer would drop them.

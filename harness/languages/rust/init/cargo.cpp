@@ -84,19 +84,6 @@ std::optional<SuiteKind> kind_of(const Bench& bench, const std::vector<std::stri
   return std::nullopt;
 }
 
-// If a group of benchmarks sets its own times, criterion ignores the times on the command line, and a group's times are
-// often several seconds per benchmark. Quick mode, available since criterion 0.4, ends once the result is steady.
-bool needs_quick_mode(const Bench& bench, const std::string& program) {
-  const std::string default_config = "Criterion::default()";  // the command line can override these times
-  std::string source = whole_file(bench.source).value_or("");
-  for (std::size_t at = source.find(default_config); at != std::string::npos; at = source.find(default_config, at))
-    source.erase(at, source.find(';', at) - at);
-  const bool has_own_times =
-      source.find(".measurement_time(") != std::string::npos || source.find(".warm_up_time(") != std::string::npos;
-  return has_own_times &&
-         whole_file(program).value_or("").find("until the significance level has been reached") != std::string::npos;
-}
-
 std::string unsupported_reason(const Bench& bench) {
   const bool is_nightly = whole_file(bench.source).value_or("").find("#[bench]") != std::string::npos;
   return is_nightly ? "it measures with #[bench], which only nightly Rust has; swarmperf runs benchmarks of criterion "
@@ -168,8 +155,6 @@ Recipe find(Search& search) {
         search.say(failed_attempt_line(error));
       }
     }
-    if (kind == SuiteKind::criterion && needs_quick_mode(bench, program))
-      set_built_by(suite[0], command + " -- --quick", bench.folder);
     try_listing(suite, search.say);
     reserve_names(suite, search.taken);
     recipe.suites.push_back(suite[0]);

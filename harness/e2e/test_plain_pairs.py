@@ -1,0 +1,135 @@
+"""Tests that a gate finds what the project's own command shows (docs/judging.md#the-plain-pair), and never passes without a measurement."""
+import os
+import shutil
+import sys
+
+import pytest
+import test_unchanged
+from test_late_changes import BENCH_MJS, PYTEST, SCRIPT, SHOP_MJS, SHOP_PY, TEST_PY, commit, measured, needs_node
+
+# It speaks Google Benchmark's protocol, and makes its times up. slowdown.py decides from the conditions of a run.
+SUITE = """import json, os, re, sys
+from slowdown import factor
+flags = dict(word.split("=", 1) for word in sys.argv[1:])
+names = [name for name in ("BM_fill", "BM_find") if re.search(flags.get("--benchmark_filter", ""), name)]
+if "--benchmark_list_tests" in flags:
+    sys.exit(print(*names, sep="\\n"))
+seconds = float(flags["--benchmark_min_time"].rstrip("sx"))
+times = {name: 1000 * (factor(seconds, names, len(os.sched_getaffinity(0))) if name == "BM_find" else 1) for name in names}
+rows = [{"name": name, "iterations": int(2e9 * seconds / ns) + 1, "cpu_time": ns, "real_time": ns, "time_unit": "ns"} for name, ns in times.items()]
+json.dump({"benchmarks": rows}, open(flags["--benchmark_out"], "w"))
+"""
+TOML = 'schema = 1\n[gate]\nfail_on = ["slower", "failed"]\n[[suite]]\nname = "all"\ncommand = "{} -B -S suite.py{}"\n{}\n'
+
+
+def gate(project, *arguments):
+    return test_unchanged.gate(project, *arguments, rules=())
+
+
+def gate_with(project, slower_if, options="", keys="", base="1"):
+    rule = "import os\ndef factor(seconds, names, processors):\n    return {}\n"
+    commit(project, {"bench.toml": TOML.format(sys.executable, options, keys), "suite.py": SUITE, "slowdown.py": rule.format(base)})
+    commit(project, {"slowdown.py": rule.format(slower_if)})
+    return gate(project, "--all", "--no-cause")
+
+
+@pytest.mark.parametrize("condition, options, keys, code", [
+    ("seconds >= 0.5", "", "", 1),
+    ("seconds > 0.5", "", "", 0),
+    ("seconds >= 3", " --benchmark_min_time=3", "", 1),
+    ("seconds >= 3", " --benchmark_min_time=1s --benchmark_repetitions=3", "", 1),
+    ("seconds > 5", " --benchmark_min_time=60", "", 0),
+    ("seconds >= 1.4", "", 'long_run = "2s"', 1),
+    ("seconds >= 0.4 and 'BM_fill' in names", "", "", 1),
+    pytest.param("seconds >= 0.4 and processors > 1", "", "", 1, marks=pytest.mark.skipif(len(os.sched_getaffinity(0)) < 2, reason="needs two cores"))])
+def test_a_slowdown_under_the_conditions_of_a_plain_run_fails(project, condition, options, keys, code):
+    result, rows = gate_with(project, f"3 if {condition} else 1", options, keys)
+    assert result.code == code and rows["BM_fill"]["verdict"] == "same", result.out
+
+
+def test_a_crash_in_the_order_of_the_suite_fails(project):
+    result, rows = gate_with(project, "os.abort() if seconds >= 0.4 and 'BM_fill' in names else 1")
+    assert result.code == 5 and "in a plain run" in rows["BM_find"]["note"], result.out
+
+
+def test_a_limit_that_both_versions_reach_gives_no_verdict(project):
+    hang = "__import__('time').sleep(600)"
+    result, rows = gate_with(project, hang + " or 2", keys='limit = "2s"', base=hang)
+    assert result.code == 3 and "raise limit" in rows["BM_find"]["note"], result.out
+
+
+def test_results_that_cannot_be_read_give_no_verdict(project):
+    commit(project, {"bench.toml": TOML.format(sys.executable, "", ""), "slowdown.py": "def factor(*_): return 1\n",
+                     "suite.py": SUITE.replace('json.dump({"benchmarks": rows}', 'json.dump({"rows": rows}')})
+    commit(project, {"slowdown.py": "def factor(*_): return 2\n"})
+    result, rows = gate(project, "--all")
+    assert result.code == 3 and "can't read its results" in rows["BM_find"]["note"], result.out
+    assert gate(project, "--all", "--fail-on", "none")[0].code == 0
+
+
+def test_a_cache_that_vanishes_gives_no_verdict(project, tmp_path):
+    project.environment["SWARMPERF_CACHE"] = str(cache := tmp_path / "own cache")
+    commit(project, {"bench.toml": TOML.format(sys.executable, "", ""), "suite.py": SUITE, "slowdown.py": "def factor(*_): return 1\n"})
+    commit(project, {"slowdown.py": f"import shutil\ndef factor(seconds, *_): return seconds > 0.02 and shutil.rmtree({str(cache)!r}, True) or 2\n"})
+    result = project.call("gate", "--base", "HEAD~", "--all")
+    assert result.code == 3 and "own cache" in result.err and "was deleted" in result.err, result.out + result.err
+
+
+def test_a_file_that_nothing_uses_does_not_hide_the_last_commit(project):
+    script = 'cat extra.txt > /dev/null 2>&1; echo "METRIC cost={}"\n'
+    commit(project, {"bench.toml": 'schema = 1\n[[suite]]\nname = "a"\nkind = "metric"\ncommand = "sh a.sh"\nbetter = "less"\nexact = true\n',
+                     "a.sh": script.format(10), "README.md": ""})
+    commit(project, {"a.sh": script.format(30)})
+    for unused in "notes.txt", "scratch.py", "README.md":
+        project.write(**{unused: "# ask about the index\n"})
+        result = project.call("gate", "--no-cause")
+        assert result.code == 1 and "so the last commit is judged" in result.err, result.out + result.err
+    project.write(**{"extra.txt": ""})
+    result = project.call("gate", "--no-cause")
+    assert result.code == 0 and "judging uncommitted changes" in result.err, result.out + result.err
+
+
+# In these tests, the changed function is first called after more processor time than the tool's default.
+
+@pytest.mark.extended
+def test_a_trial_of_pytest_lasts_as_long_as_the_mark_says(clocked):
+    pytest.importorskip("pytest_benchmark", reason="not installed: pytest-benchmark")
+    late = SHOP_PY.replace("0.25", "1.3")
+    marked = TEST_PY.replace("import shop", "import pytest, shop").replace("def test_put", "@pytest.mark.benchmark(max_time=2.5)\ndef test_put")
+    commit(clocked, {"bench.toml": PYTEST, "shop.py": late, "test_shop.py": marked})
+    assert measured(clocked, {"shop.py": late.replace("11", "12")})[0] == {"test_put"}
+
+
+@pytest.mark.extended
+@needs_node
+def test_a_trial_of_tinybench_lasts_as_long_as_its_options_say(clocked):
+    late = SHOP_MJS.replace("250000", "1600000")
+    commit(clocked, SCRIPT | {"shop.mjs": late, "bench.mjs": BENCH_MJS.replace("Bench()", "Bench({time: 2500})").replace('.add("idle", () => 1)', "")})
+    assert measured(clocked, {"shop.mjs": late.replace("11", "12")})[0] == {"put"}
+
+
+GO_BENCHMARKS = """package shop
+
+import ("runtime"; "testing"; "time")
+
+var isFilled bool
+
+func BenchmarkFill(b *testing.B) { isFilled = true; time.Sleep(time.Duration(b.N) * time.Microsecond); b.ReportMetric(1000, "ns/op") }
+
+func BenchmarkFind(b *testing.B) {
+    time.Sleep(time.Duration(b.N) * time.Microsecond)
+    b.ReportMetric(cost(b.N, runtime.GOMAXPROCS(0), isFilled), "ns/op")
+}
+"""
+
+
+@pytest.mark.extended
+@pytest.mark.skipif(not shutil.which("go") or len(os.sched_getaffinity(0)) < 2, reason="not installed: go, or only one core")
+def test_go_runs_for_a_second_on_all_processors_and_in_order(project):
+    shop = "package shop\n\n//go:noinline\nfunc cost(calls, processors int, isFilled bool) float64 {{\n    {}\n    return 1000\n}}\n"
+    commit(project, {"go.mod": "module example.org/shop\n\ngo 1.19\n", "shop_test.go": GO_BENCHMARKS, "shop.go": shop.format("")})
+    assert project.call("init", "--no-ci", "--quiet").code == 0
+    project.commit("Set up swarmperf")
+    commit(project, {"shop.go": shop.format("if calls > 700000 && processors > 1 && isFilled { return 9000 }")})
+    result, rows = gate(project, "--no-cause")
+    assert result.code == 1 and "judged by plain runs" in rows["BenchmarkFind"]["note"], result.out + result.err
