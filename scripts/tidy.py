@@ -90,7 +90,7 @@ DOORS = {
     r"lz4\.h": r"workloads/runtime/state/compression\.cpp",
     r"httplib\.h": r"workloads/runtime/monitor/alerts/webhook\.(test\.)?cpp",
     r"asio(\.hpp|/)": r"workloads/(runtime/agents/net|peers/asio\.peer)\.cpp|workloads/peers/asio_swarm\.h",
-    r"curl/": r"workloads/runtime/llm/http\.cpp",
+    r"curl/": r"workloads/runtime/llm/(http|url)\.cpp",
     r"nats/": r"workloads/(runtime/remote/server_connection|scalability/remote_asks\.native\.bench)\.cpp",
     r"sodium\.h": r"workloads/runtime/signatures/(libsodium\.cpp|.*\.test\.cpp)",
     r"emscripten": r"harness/bench/wasm_host\.cpp|workloads/runtime/js/.*\.wasm\.cpp",

@@ -30,7 +30,7 @@ set(plain_sources ${monitor}/monitor.cpp ${monitor}/alerts/channels.cpp ${monito
     ${CMAKE_CURRENT_SOURCE_DIR}/prompts/cache.cpp ${CMAKE_CURRENT_SOURCE_DIR}/prompts/router.cpp
     ${state}/agent_memory.cpp ${state}/compression.cpp ${state}/sqlite_file.cpp ${state}/step_log.cpp ${state}/store.cpp)
 set_source_files_properties(${plain_sources} PROPERTIES COMPILE_OPTIONS "-fno-exceptions;-fno-rtti" SKIP_PRECOMPILE_HEADERS ON)
-lightly_optimised(${monitor}/status_file.cpp remote/journal.cpp llm/mcp.cpp llm/mcp_headers.cpp llm/mcp_process.cpp)
+lightly_optimised(${monitor}/status_file.cpp remote/journal.cpp llm/mcp.cpp llm/mcp_headers.cpp llm/mcp_process.cpp llm/secrets.cpp)
 
 add_library(swarmperf_agents_alone STATIC ${agent_sources} ${plain_sources})
 target_link_libraries(swarmperf_agents_alone PUBLIC swarmperf_agents_base PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)

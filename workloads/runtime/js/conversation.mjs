@@ -4,6 +4,7 @@ import {assertOptions} from "./arrays.mjs";
 import {halveHistory, historySize} from "./history.mjs";
 import {ContextFull, ModelError, ReasoningExpired, timerMax} from "./model_client.mjs";
 import {parseArguments} from "./schema.mjs";
+import {maskUrls} from "./secrets.mjs";
 
 /**
  * @typedef {import("./models.d.ts").ConversationPlan} ConversationPlan
@@ -34,7 +35,7 @@ const noStorage = {read: async () => [], append: async () => {}, forget: async (
 function describeError(problem) {
   const {message = problem, cause} = /** @type {{message?: unknown, cause?: {message?: string, code?: string}}} */ (Object(problem));
   const text = String(message), why = cause?.message || cause?.code || "";
-  return text.includes(why) ? text : `${text}: ${why}`;
+  return maskUrls(text.includes(why) ? text : `${text}: ${why}`);  // The model gets this, and it's saved.
 }
 
 /** Converts a tool's result to text for the model. @param {unknown} result */
@@ -147,7 +148,8 @@ class Conversation {
   /** @param {Step[]} steps */
   async #save(...steps) {
     const {steps: store, record} = this.#options;
-    await store.append(record, this.#savedStepCount, steps);
+    // If a power failure erased the note that a call has begun, a tool that isn't repeatable would run again.
+    await store.append(record, this.#savedStepCount, steps, {sync: steps.some((step) => "begun" in step)});
     for (const step of steps) this.#apply(step);
   }
 

@@ -1,8 +1,9 @@
 // An HTTP client for language models. It limits concurrent requests, streams answers, and retries. model_forms.mjs has the servers' formats.
-/* global Headers */
 import {assertOneOf, assertOptions} from "./arrays.mjs";
+import {endpointOf} from "./model_endpoint.mjs";
 import {continueAfterPause, forms, parsed} from "./model_forms.mjs";
-import {meansContextFull, meansReasoningExpired, Quirks, requestedWait} from "./server_quirks.mjs";
+import {maskUrls, parseUrl, shownUrl} from "./secrets.mjs";
+import {isWorthRetrying, meansContextFull, meansReasoningExpired, Quirks, requestedWait} from "./server_quirks.mjs";
 
 /**
  * @typedef {import("./models.d.ts").Said} Said
@@ -36,8 +37,6 @@ export class ContextFull extends ModelError {
 // Thrown if the server no longer accepts the signed reasoning of earlier answers.
 export class ReasoningExpired extends ModelError {}
 
-/** @param {number} status */
-const isTransient = (status) => status === 0 || status === 408 || status === 425 || status === 429 || (status >= 500 && status !== 501);
 /** Returns false for an answer with neither text nor calls. Servers reject requests that contain one. @param {Said} said */
 const hasContent = ({role, text, calls = []}) => role !== "assistant" || calls.length > 0 || text.trim() !== "";
 /** The maximum number of times that Anthropic's server may pause in one answer. */
@@ -47,10 +46,10 @@ const maxRedirects = 5;
 export const timerMax = 2 ** 31 - 1;
 /** A JSON replacer. Servers reject text that was cut in the middle of a surrogate pair. @param {string} _ @param {unknown} value */
 const replaceLoneSurrogates = (_, value) => (typeof value === "string" ? value.replace(/\p{Surrogate}/gu, "\ufffd") : value);
-/** @param {string} text */
-function errorMessageOf(text) {
+/** @param {string} text @param {(text: string) => string} mask comes before the cut, which could leave half of a secret */
+function errorMessageOf(text, mask) {
   const body = parsed(text), error = body?.error ?? (body?.type === "error" ? body : null);
-  return String(error?.message ?? (typeof error === "string" ? error : text)).slice(0, 300);
+  return mask(String(error?.message ?? (typeof error === "string" ? error : text))).slice(0, 300);
 }
 
 /**
@@ -118,11 +117,11 @@ class Model {
   /** @type {((free: void) => void)[]} */
   #waiting = [];
 
-  /** @param {Required<Omit<ModelPlan, "form">> & {form: Form}} plan */
+  /** @param {Required<Pick<ModelPlan, "name" | "settings" | "calls" | "tries">> & {form: Form, endpoint: import("./model_endpoint.mjs").Endpoint}} plan */
   constructor(plan) {
     this.#options = plan;
     this.#freeSlots = plan.calls;
-    this.#quirks = new Quirks(plan.url);
+    this.#quirks = new Quirks(plan.endpoint.name);
   }
 
   /** @param {Question} question */
@@ -150,11 +149,11 @@ class Model {
 
   /** @param {Question & {tools: Tools, tokens: number, maxWait: number}} question */
   async #askWithRetries(question) {
-    const {url, tries} = this.#options, {signal, maxWait} = question;
+    const {endpoint: {name: url}, tries} = this.#options, {signal, maxWait} = question;
     /** @type {Begun} */
     let begun = {text: "", tokens: 0, parts: []};
     for (let attempt = 1, pauses = 0; ; ++attempt) {
-      const {answer, paused, why, status, after = 0, learned, error = ""} = await this.#askOnce(question, begun);
+      const {answer, paused, why, status, after = 0, learned, error = "", shouldRetry = null} = await this.#askOnce(question, begun);
       if (answer) return answer;
       if (paused && ++pauses > maxPauses) throw new ModelError(`${url} gives no answer: it paused more than ${maxPauses} times to run tools; ask for less at once`, status);
       begun = paused ?? begun;
@@ -162,7 +161,7 @@ class Model {
       const message = `${url} gives no answer: ${why}`;
       if (meansContextFull(status, error)) throw new ContextFull(message, status);
       if (status === 400 && meansReasoningExpired(error)) throw new ReasoningExpired(message, status);
-      if (!isTransient(status)) throw new ModelError(message, status);
+      if (!isWorthRetrying(status, error, shouldRetry)) throw new ModelError(message, status);
       if (attempt >= tries) throw new ModelError(`${message}; ${attempt} tries`, status);
       if (after > maxWait) throw new ModelError(`${message}; the next try would be in ${Math.ceil(after / 1000)} s; to wait that long, give the question a longer time limit`, status);
       await sleep(Math.max(after, Math.min(30_000, 500 * 2 ** (attempt - 1)) * (0.5 + Math.random() / 2)), signal);
@@ -171,48 +170,49 @@ class Model {
 
   /** @param {Question & {tools: Tools, tokens: number}} question @param {Begun} begun */
   async #askOnce({said, tools, tokens, hear, signal, inConversation}, begun) {
-    const {url, key, name, settings, form, headers: customHeaders} = this.#options;
+    const {endpoint, name, settings, form} = this.#options, {name: url, headers, hasPrivateHeaders, mask} = endpoint;
+    const excerptOf = (/** @type {string} */ text) => mask(text).slice(0, 300);
     const {tools: offered, ...fields} = form.body(said.filter(hasContent), tools, tokens, settings);
     /** We stream even without a listener, because Node waits at most five minutes for a response to start. @type {Record<string, unknown>} */
     const body = {...settings, ...(name && {model: name}), ...fields, stream: true};
     if (offered.length > 0) body.tools = [...(Array.isArray(settings.tools) ? settings.tools : []), ...offered];  // keeps the server-side tools
     continueAfterPause(body, begun);
     const hasAddedCacheControl = this.#quirks.adapt(body, Boolean(inConversation) && form === forms.anthropic);
-    const headers = new Headers({"Content-Type": "application/json", ...form.headers(key)});
-    for (const [header, value] of Object.entries(customHeaders)) headers.set(header, value);
     /** @type {Answer} */
     const answer = {text: begun.text, container: begun.container, parts: [...begun.parts], calls: [], extras: {}, input: 0, output: 0, refusal: "", whole: false, cut: false};
     let problem = "", error = "", hasStreamed = false, status = 0, problemStatus = 200;
     /** The exception from `hear`, if any. @type {unknown[]} */
     const listenerErrors = [];
     try {
-      const hasPrivateHeaders = headers.has("x-api-key") || Object.keys(customHeaders).length > 0;
-      const response = await (hasPrivateHeaders ? fetchWithinOrigin : fetch)(url + form.path, {method: "POST", signal, body: JSON.stringify(body, replaceLoneSurrogates), headers});
+      const response = await (hasPrivateHeaders ? fetchWithinOrigin : fetch)(endpoint.url, {method: "POST", signal, body: JSON.stringify(body, replaceLoneSurrogates), headers});
       status = response.type === "opaqueredirect" ? 307 : response.status;  // browsers hide a redirect's status and address
       if (status >= 300 && status < 400) {
         await response.body?.cancel();
-        return {why: `it redirects to ${response.headers.get("location") ?? "another address"}; if you trust that address, change url`, status};
+        const location = response.headers.get("location"), target = location && parseUrl(location, endpoint.url);
+        return {why: `it redirects to ${target ? mask(shownUrl(target)) : "another address"}; if you trust that address, change url`, status};
       }
       if (status !== 200) {
         error = await response.text();
-        const learned = (status === 400 || status === 422) && !meansContextFull(status, error) && this.#quirks.learn(body, hasAddedCacheControl, error, errorMessageOf(error));
+        const message = errorMessageOf(error, mask);
+        const learned = (status === 400 || status === 422) && !meansContextFull(status, error) && this.#quirks.learn(body, hasAddedCacheControl, error, message);
         const advice = form === forms.openai && error.includes("v1/responses") ? '; set form: "responses"' : "";
-        return {why: `it answered ${status}: ${errorMessageOf(error)}${advice}`, status, after: requestedWait(response.headers), learned, error};
+        const shouldRetry = response.headers.get("x-should-retry");
+        return {why: `it answered ${status}: ${message}${advice}`, status, after: requestedWait(response.headers), learned, error, shouldRetry};
       }
       const plain = await forEachEvent(response, (data, isEvent) => {
         const event = parsed(data);
         if (event === null || typeof event !== "object") {
           answer.whole ||= data.includes("[DONE]");
           if (!isEvent || !data.startsWith("{")) return;
-          problem = `it said: ${data.slice(0, 300)}, which isn't JSON`;  // skipping this chunk would change the answer
+          problem = `it said: ${excerptOf(data)}, which isn't JSON`;  // skipping this chunk would change the answer
           problemStatus = 0;
           return;
         }
         const before = answer.text.length;
-        try { form.read(event, answer, isEvent); } catch { problem ||= `it does not answer as a model's server does: ${data.slice(0, 300)}`; }
+        try { form.read(event, answer, isEvent); } catch { problem ||= `it does not answer as a model's server does: ${excerptOf(data)}`; }
         if (answer.error || event.error || event.type === "error") {  // without a code, retry: few servers give one for an overload
           error = answer.error ? JSON.stringify({error: answer.error}) : data;
-          problem = `it said: ${errorMessageOf(error)}`;
+          problem = `it said: ${errorMessageOf(error, mask)}`;
           problemStatus = Number((answer.error ?? event.error)?.code) || 0;
         }
         if (!hear || answer.text.length === before) return;
@@ -220,17 +220,17 @@ class Model {
         try { hear(answer.text.slice(before)); } catch (failure) { listenerErrors.push(failure); throw failure; }
       });
       const isTruncatedJson = plain.startsWith("{") && parsed(plain) === null;
-      if (plain !== "" && !isTruncatedJson && !answer.whole) problem ||= `it does not answer as a model's server does: ${plain.slice(0, 300)}`;
+      if (plain !== "" && !isTruncatedJson && !answer.whole) problem ||= `it does not answer as a model's server does: ${excerptOf(plain)}`;
     } catch (caught) {
       const cause = /** @type {Error & {cause?: Error}} */ (caught);
       if (listenerErrors.length > 0) throw listenerErrors[0];
       if (signal?.aborted) throw signal.reason;
       if (hasStreamed && !answer.whole) throw new ModelError(`${url} gives no answer: it broke off, and a part was heard`, status, {cause});
-      if (!answer.whole) return {why: `it could not be reached (${cause.cause?.message ?? cause.message})`, status: 0};
+      if (!answer.whole) return {why: `it could not be reached (${mask(maskUrls(cause.cause?.message ?? cause.message))})`, status: 0};
     }
     if (answer.broken && !problem) [problem, problemStatus] = [`it said: finish_reason ${answer.broken}`, 0];
     if (inConversation && !problem && hasFilledContext(answer, tokens)) throw new ContextFull(`${url} gives no answer: its context filled up while it was answering`, status);
-    if (answer.refusal) problem = `it refuses: ${answer.refusal}`;
+    if (answer.refusal) problem = `it refuses: ${mask(answer.refusal)}`;
     else if (answer.nameless || answer.calls.some((call) => !call.name)) problem = "it calls a tool that it does not name";
     else if (answer.cut && (answer.calls.length > 0 || answer.text === "")) problem = "it has used up its tokens; set answerTokens higher";
     else if (!answer.whole && !problem) return {why: "its answer broke off", status: hasStreamed ? 200 : 0};
@@ -248,14 +248,10 @@ class Model {
 
 /** @param {ModelPlan} plan @returns {import("./models.d.ts").Model} */
 export function createModel(plan) {
+  if (typeof plan === "string") throw new TypeError("plan: want an object, such as {url}");  // assertOptions() would quote the address.
   assertOptions(plan, ["url", "key", "name", "form", "settings", "calls", "tries", "headers"], "plan");
   const {url, key = "", name = "", form = "openai", settings = {}, calls = 16, tries = 5, headers = {}} = plan;
-  if (!/^https?:\/\//.test(url)) throw new TypeError(`url: ${url}; want https://host/v1 or the like`);
-  const isLoopback = /^http:\/\/(127\.0\.0\.1|localhost|\[::1\])(:|\/|$)/.test(url);
-  if (key && url.startsWith("http://") && !isLoopback) throw new TypeError(`url: all could read the key on its way to ${url}; use https://`);
-  // Headers() throws a TypeError if one is invalid.
-  if ([...new Headers(headers)].length > 0 && url.startsWith("http://") && !isLoopback) throw new TypeError(`url: anyone could read the headers on their way to ${url}; use https://`);
   assertOneOf(Object.keys(forms), form, "form");
   if (!(calls >= 1 && tries >= 1)) throw new RangeError("calls, tries: want at least 1");
-  return new Model({url: url.replace(/\/+$/, ""), key, name, settings, calls, tries, headers: Object.fromEntries(new Headers(headers)), form: forms[form]});
+  return new Model({endpoint: endpointOf({url, key, headers}, forms[form]), name, settings, calls, tries, form: forms[form]});
 }

@@ -1,7 +1,7 @@
 // Types for `import "swarmperf/models"`: language models that call tools, in conversations that resume after a kill.
 
 export interface ModelPlan {
-  /** The base URL, without /chat/completions, /messages or /responses. */
+  /** The base URL, without /chat/completions, /messages or /responses. It may have a query, and `user:password@` for basic authentication. */
   url: string;
   /** The API key. It's refused for http:// to another machine, because it would be sent unencrypted. */
   key?: string;
@@ -128,7 +128,8 @@ export function createConversation(plan: ConversationPlan): Promise<Conversation
 
 export interface Steps {
   read(record: string): Promise<unknown[]>;
-  append(record: string, first: number, steps: unknown[]): Promise<void>;
+  /** With `sync`, a tool that isn't repeatable runs next, so the record has to be on the disk when this resolves. */
+  append(record: string, first: number, steps: unknown[], options?: {sync?: boolean}): Promise<void>;
   forget(record: string): Promise<void>;
 }
 /** Under Node, the path of a file that one program at a time uses; in browsers, the name of a database. */

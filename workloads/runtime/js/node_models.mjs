@@ -1,6 +1,6 @@
 // The Node entry point of "swarmperf/models": conversations with language models that call tools. Steps are saved in a file.
 import {link, open, readFile, rename, rm, writeFile} from "node:fs/promises";
-import {resolve as absolutePath} from "node:path";
+import {dirname, resolve as absolutePath} from "node:path";
 import {setTimeout as sleep} from "node:timers/promises";
 
 import {createConversation as converse, LimitReached as Limit} from "./conversation.mjs";
@@ -96,6 +96,20 @@ async function release(path) {
   openFiles.delete(path);
 }
 
+/** Makes a file's name survive a power failure. Windows can't open a folder, and needs no such step. @param {string} path */
+async function syncFolderOf(path) {
+  if (process.platform === "win32") return;
+  const folder = await open(dirname(path), "r");
+  await folder.sync().finally(() => folder.close());
+}
+
+/** Replaces a file. Without the sync, a power failure could leave an empty file in its place. @param {string} path @param {string} text */
+async function replaceFile(path, text) {
+  const file = await open(`${path}.new`, "w");
+  await file.writeFile(text).then(() => file.datasync()).finally(() => file.close());
+  await rename(`${path}.new`, path);
+}
+
 /**
  * @typedef {Map<string, unknown[]>} Records each record's steps, keyed by its name
  * @typedef {[record: string, number: number, step: unknown] | [forgotten: string]} Line
@@ -106,7 +120,7 @@ class Steps {
   #file;
   #path;
   #records;
-  /** Lines that wait for the next write. @type {{text: string, resolve: (written: null) => void, reject: (problem: Error) => void}[]} */
+  /** Lines that wait for the next write. @type {{text: string, sync: boolean, resolve: (written: null) => void, reject: (problem: Error) => void}[]} */
   #pending = [];
   /** @type {Promise<void> | null} */
   #writes = null;
@@ -114,6 +128,7 @@ class Steps {
   #failure = null;
   /** Makes close() idempotent. Otherwise a second call could remove the lock of the file's next user. @type {Promise<void> | null} */
   #closed = null;
+  #isFolderSynced = false;
 
   /** @param {string} path @param {import("node:fs/promises").FileHandle} file @param {Records} records */
   constructor(path, file, records) {
@@ -123,9 +138,9 @@ class Steps {
   }
 
   /** Queues lines. Concurrent requests are combined into one write. @param {Line[]} lines */
-  #write(lines) {
+  #write(lines, sync = false) {
     return new Promise((resolve, reject) => {
-      this.#pending.push({text: lines.map((line) => `${JSON.stringify(line)}\n`).join(""), resolve, reject});
+      this.#pending.push({text: lines.map((line) => `${JSON.stringify(line)}\n`).join(""), sync, resolve, reject});
       this.#writes ??= this.#drain();
     });
   }
@@ -137,6 +152,7 @@ class Steps {
       try {
         if (this.#failure) throw this.#failure;
         await this.#file.appendFile(batch.map(({text}) => text).join(""));
+        if (batch.some(({sync}) => sync)) await this.#sync();
         batch.forEach(({resolve}) => resolve(null));
       } catch (problem) {
         this.#failure = problem;
@@ -147,15 +163,21 @@ class Steps {
     this.#writes = null;
   }
 
+  async #sync() {
+    await this.#file.datasync();
+    if (!this.#isFolderSynced) await syncFolderOf(this.#path);
+    this.#isFolderSynced = true;
+  }
+
   /** @param {string} record */
   async read(record) { return [...this.#records.get(record) ?? []]; }
   /** @param {string} record @param {number} first @param {unknown[]} steps */
-  async append(record, first, steps) {
+  async append(record, first, steps, {sync = false} = {}) {
     const savedSteps = this.#records.get(record) ?? [];
     if (savedSteps.length !== first && !this.#failure) throw new Error(`another conversation goes on with the record "${record}"`);
     this.#records.set(record, savedSteps);
     savedSteps.push(...steps);
-    await this.#write(steps.map((step, i) => [record, first + i, step]));
+    await this.#write(steps.map((step, i) => [record, first + i, step]), sync);
   }
   /** @param {string} record */
   async forget(record) {
@@ -204,10 +226,7 @@ export async function openSteps(name) {
     const records = parseRecords(text, path);
     // Compacts the file, dropping deleted records and an incomplete last line.
     const compacted = [...records].flatMap(([record, steps]) => steps.map((step, i) => `${JSON.stringify([record, i, step])}\n`)).join("");
-    if (compacted !== text) {
-      await writeFile(`${path}.new`, compacted);
-      await rename(`${path}.new`, path);
-    }
+    if (compacted !== text) await replaceFile(path, compacted);
     return new Steps(path, await open(path, "a"), records);
   } catch (problem) {
     await release(path);

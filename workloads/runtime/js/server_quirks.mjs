@@ -7,6 +7,10 @@ const refusalPattern = /unsupported|(not|n't) support|unknown|unrecogni[sz]ed|un
 const contextFullPattern = new RegExp("context.length.exceeded|exceed_context_size|(prompt|input|context) is too long|maximum (context|prompt|model) length|"
   + "exceeds? (the |model's |available )*context|context window exceeds|greater than the context length|input token count.{0,40}exceeds|"
   + "reduce the length of the messages|exceeded model token limit", "i");
+/** These come with status 429 like a rate limit, but last until somebody pays. */
+const quotaPattern = /"(insufficient_quota|billing_(hard_limit_reached|not_active|error)|exceeded_current_quota_error)"/;
+/** An error in a stream has no status that would show that it's permanent. */
+const wrongRequestPattern = /"((invalid_request|authentication|permission|not_found)_error|invalid_api_key|model_not_found)"/;
 const standardMembers = new Set(["role", "content", "tool_calls", "id", "type", "function"]);
 
 /**
@@ -27,6 +31,17 @@ export const meansContextFull = (status, error) => status === 413 || (status !==
  * it expires when the history, the tools or the instructions change. @param {string} error
  */
 export const meansReasoningExpired = (error) => /invalid .?signature.? in .?thinking|invalid_encrypted_content/i.test(error);
+
+/**
+ * Returns whether another attempt may succeed, because the server is overloaded, a gateway failed, or the answer broke off.
+ * @param {number} status is 0 if there's none @param {string} error @param {string | null} shouldRetry the header x-should-retry of OpenAI and Anthropic
+ */
+export function isWorthRetrying(status, error, shouldRetry) {
+  if (quotaPattern.test(error)) return false;
+  if (shouldRetry === "true" || shouldRetry === "false") return shouldRetry === "true";
+  if (status === 0) return !wrongRequestPattern.test(error);
+  return status === 408 || status === 425 || status === 429 || (status >= 500 && status !== 501);
+}
 
 /** Returns the wait that a response asks for, in milliseconds. Retry-After holds either seconds or a date. @param {Headers} headers */
 export function requestedWait(headers) {

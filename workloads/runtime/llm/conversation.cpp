@@ -267,8 +267,11 @@ Task<> Conversation::Parts::save(std::vector<Step> steps) {
   if (!record.empty()) {
     std::vector<std::string> texts;
     for (const Step& step : steps) texts.push_back(serialise_step(step));
+    // If a power failure erased the note that a call has begun, a tool that isn't repeatable would run again.
+    const bool must_sync = steps.back().kind == Step::begun;
     const std::uint64_t ticket = self.new_ticket();
-    self.core().service<Records>()->append({record, saved_step_count, std::move(texts)}, self.address(), ticket);
+    self.core().service<Records>()->append({record, saved_step_count, std::move(texts), must_sync}, self.address(),
+                                           ticket);
     co_await wait_for(ticket);
   }
   std::vector<ChatMessage> new_messages;

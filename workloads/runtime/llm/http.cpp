@@ -9,6 +9,7 @@
 
 #include "workloads/runtime/agents/deadline.h"
 #include "workloads/runtime/latency.h"
+#include "workloads/runtime/llm/url.h"
 
 namespace workloads::agents {
 namespace {
@@ -22,15 +23,8 @@ constexpr std::size_t max_unread_bytes = 64 * 1024 * 1024;  // Bounds the memory
 }  // namespace
 
 bool is_loopback_url(const std::string& url) {
-  const std::size_t scheme = url.find("://");
-  const std::string_view host = std::string_view(url).substr(scheme == std::string::npos ? 0 : scheme + 3);
-  // In http://localhost:80@example.org, "localhost" is only a user name.
-  if (host.substr(0, host.find('/')).find('@') != std::string_view::npos) return false;
-  const auto is_host = [host](std::string_view name) {
-    return host.substr(0, name.size()) == name &&
-           (host.size() == name.size() || host[name.size()] == ':' || host[name.size()] == '/');
-  };
-  return is_host("127.0.0.1") || is_host("localhost") || is_host("[::1]");
+  const std::optional<Url> parsed = Url::parse(url);
+  return parsed && parsed->is_loopback();
 }
 
 std::string HttpResponse::header(std::string_view name) const {
@@ -51,9 +45,12 @@ std::string HttpResponse::header(std::string_view name) const {
 
 Task<HttpResponse> fetch_from(Context& self, HttpRequest request, Duration timeout,
                               std::function<bool(std::string_view piece)> has_enough) {
-  const std::string url = request.url;
-  if (!url.starts_with("http://") && !url.starts_with("https://"))
-    throw HttpError("an address begins with http:// or https://, and not '" + url + "'");
+  std::string url;
+  try {
+    url = Url(request.url, "the address for fetch()").shown();
+  } catch (const std::invalid_argument& e) {
+    throw HttpError(e.what());
+  }
   if (self.is_dismissed()) throw HttpError(url + ": the agent is asked to end, so the request wasn't sent");
   const Deadline deadline(timeout);
   const std::shared_ptr<HttpCall> call = self.core().service<Http>()->begin(std::move(request));

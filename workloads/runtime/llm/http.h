@@ -3,7 +3,7 @@
 //   const HttpResponse response = co_await fetch(self, "https://shop.example/prices.json", 10s);
 //   if (response.status == 200) std::cout << response.body;
 //
-// http.cpp is the runtime's only user of libcurl.
+// http.cpp and url.cpp are the runtime's only users of libcurl.
 #pragma once
 
 #include <concepts>
@@ -37,7 +37,7 @@ struct HttpResponse {
   // Saved state refers to this name (typed.h).
   static constexpr const char* packed_name = "workloads::agents::HttpAnswer";
 };
-// Thrown if there is no response, or an incomplete one.
+// Thrown if there is no response, or an incomplete one. The message has the address without its password and query.
 struct HttpError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };

@@ -13,7 +13,9 @@
 #include "workloads/runtime/llm/replica_router.h"
 #include "workloads/runtime/llm/request_body.h"
 #include "workloads/runtime/llm/response_parser.h"
+#include "workloads/runtime/llm/secrets.h"
 #include "workloads/runtime/llm/server_quirks.h"
+#include "workloads/runtime/llm/url.h"
 
 namespace workloads::agents {
 
@@ -26,15 +28,13 @@ constexpr Duration min_backoff = std::chrono::milliseconds{500}, max_backoff = s
 // Without a time limit, a longer Retry-After is an error, because the program would seem to hang.
 constexpr Duration max_wait_without_timeout = std::chrono::minutes{5};
 
-// Returns whether the server is overloaded or a gateway failed. Other statuses mean that the request is wrong.
-bool is_transient_status(int status) {
-  return status == 0 || status == 408 || status == 425 || status == 429 || (status >= 500 && status != 501);
+std::string header_of(const HttpCall::News& response, std::string_view name) {
+  return HttpResponse{.body = {}, .headers = response.headers}.header(name);
 }
 
 // Returns the wait that the server asks for. OpenAI's retry-after-ms is more precise than Retry-After.
 Duration requested_wait(const HttpCall::News& response) {
-  const HttpResponse head{.body = {}, .headers = response.headers};
-  const double ms = std::strtod(head.header("retry-after-ms").c_str(), nullptr);
+  const double ms = std::strtod(header_of(response, "retry-after-ms").c_str(), nullptr);
   return ms > 0 ? std::chrono::milliseconds{std::int64_t(std::min(ms, 1e9))} : response.retry_after;
 }
 
@@ -77,19 +77,22 @@ class QuestionDeadline {
   const bool is_limited_;
 };
 
-// Returns the options for one server. Throws std::invalid_argument.
-ModelOptions checked_options(ModelOptions options, const std::string& url, const std::vector<std::string>& headers) {
-  options.url = url;
-  while (!options.url.empty() && options.url.back() == '/') options.url.pop_back();
-  const bool is_secure = options.url.rfind("https://", 0) == 0;
-  if (!is_secure && options.url.rfind("http://", 0) != 0)
-    throw std::invalid_argument("ModelOptions::url is https://host/v1 or the like, and not '" + options.url + "'");
-  if (!is_secure && !options.key.empty() && !is_loopback_url(options.url))
-    throw std::invalid_argument("all could read the key on its way to " + options.url + "; use https://");
+// Returns the base address of one server. Throws std::invalid_argument.
+Url checked_url(const std::string& text, const ModelOptions& options, const std::vector<std::string>& headers) {
+  const Url url = Url(text, "ModelOptions::url").with_path_suffix("");
+  if (url.is_exposed() && !options.key.empty())
+    throw std::invalid_argument("all could read the key on its way to " + url.shown() + "; use https://");
+  if (url.is_exposed() && !headers.empty())
+    throw std::invalid_argument("anyone could read the headers on their way to " + url.shown() + "; use https://");
+  if (url.is_exposed() && url.has_credentials())
+    throw std::invalid_argument("anyone could read the password on its way to " + url.shown() + "; use https://");
+  return url;
+}
+
+// Throws std::invalid_argument.
+const ModelOptions& checked_options(const ModelOptions& options, const std::vector<std::string>& headers) {
   if (options.key.find_first_of("\r\n") != std::string::npos)
     throw std::invalid_argument("ModelOptions::key has a line break; remove it");
-  if (!is_secure && !headers.empty() && !is_loopback_url(options.url))
-    throw std::invalid_argument("anyone could read the headers on their way to " + options.url + "; use https://");
   for (const std::string& header : headers) {
     if (header.find(':') == std::string::npos || header.find_first_of("\r\n") != std::string::npos)
       throw std::invalid_argument("a model's header must be one line of the form 'Name: value'");
@@ -99,11 +102,31 @@ ModelOptions checked_options(ModelOptions options, const std::string& url, const
   return options;
 }
 
+// Returns a base address for messages.
+std::string name_of_server(const Url& url) {
+  std::string name = url.shown();
+  if (name.ends_with('/')) name.pop_back();
+  return name;
+}
+
+// Returns what stands for a server in the file of answers. The hidden parts of its address may select the model, but
+// may also be secrets, so only their hash is written.
+std::string cache_name_of(const Url& url) {
+  if (url.shown() == url.text()) return name_of_server(url);
+  // A password is left out, because a short one could be found from its hash.
+  const std::size_t after_credentials = url.has_credentials() ? url.text().find('@') : 0;
+  return name_of_server(url) + "#" + std::to_string(typed::hash_of(url.text().substr(after_credentials)));
+}
+
 // One of the servers of a model.
 struct Replica {
-  Replica(Core& core, ModelOptions model_options)
-      : options(std::move(model_options)), limiter(core, options.calls, options.tokens_per_minute) {}
-  const ModelOptions options;
+  Replica(Core& core, const Url& url, const ModelOptions& options)
+      : name(name_of_server(url)),
+        cache_name(cache_name_of(url)),
+        endpoint(url.with_path_suffix(path_of(options.form))),
+        limiter(core, options.calls, options.tokens_per_minute) {}
+  const std::string name, cache_name;
+  const Url endpoint;
   RateLimiter limiter;
   RejectedFields rejected;
 };
@@ -112,12 +135,16 @@ struct Replica {
 
 // The state that all copies of a LanguageModel share.
 struct LanguageModel::Client {
-  Client(Core& core, const ReplicaOptions& servers, const ModelOptions& options,
+  Client(Core& core, const ReplicaOptions& servers, const ModelOptions& model_options,
          const std::vector<std::string>& extra_headers)
-      : pause(servers.pause), silence_limit(servers.silence_limit), router(servers.urls.size(), servers.cache_tokens) {
+      : options(checked_options(model_options, extra_headers)),
+        pause(servers.pause),
+        silence_limit(servers.silence_limit),
+        router(servers.urls.size(), servers.cache_tokens) {
     for (const std::string& url : servers.urls)
-      replicas.emplace_back(core, checked_options(options, url, extra_headers));
+      mask.add(replicas.emplace_back(core, checked_url(url, options, extra_headers), options).endpoint);
     headers = headers_of(options, extra_headers);
+    mask.add(headers);
     if (!options.answers.empty()) cache = std::make_unique<AnswerCache>(core, options.answers, options.answers_bytes);
   }
   // Avoids the replica for a while. The other replicas hide its failure from the caller, so this prints it once.
@@ -130,8 +157,10 @@ struct LanguageModel::Client {
   Task<Completion> complete(Context& self, const std::string& body, const Prompt& prompt, QuestionDeadline deadline,
                             Hear on_text, bool is_conversation);
 
+  const ModelOptions options;  // The addresses are in `replicas`.
   const Duration pause, silence_limit;
   std::vector<std::string> headers;
+  SecretMask mask;
   std::deque<Replica> replicas;
   ReplicaRouter router;
   std::unique_ptr<AnswerCache> cache;  // Null if caching is off.
@@ -148,7 +177,7 @@ Task<Completion> LanguageModel::Client::complete(Context& self, const std::strin
   json parts = json::array();
   int pauses = 0;
   for (int attempt = 1;; ++attempt) {
-    const ModelOptions& options = replicas[replica].options;
+    const std::string& name = replicas[replica].name;
     RejectedFields& rejected = replicas[replica].rejected;
     if (!permit)
       permit.emplace(replicas[replica].limiter, self.address(), body.size() / bytes_per_token + prompt.tokens);
@@ -157,15 +186,15 @@ Task<Completion> LanguageModel::Client::complete(Context& self, const std::strin
       const std::optional<Duration> wait = permit->wait(ticket);
       if (!wait) break;
       co_await Interruptible(self, ticket, std::min(*wait, deadline.left()));
-      deadline.check(options.url, "the question waited for its turn (ModelOptions::calls and tokens_per_minute)");
+      deadline.check(name, "the question waited for its turn (ModelOptions::calls and tokens_per_minute)");
     }
-    deadline.check(options.url, reason.empty() ? "no time was left to ask it" : "before that, " + reason);
+    deadline.check(name, reason.empty() ? "no time was left to ask it" : "before that, " + reason);
     const AdaptedRequest adapted(continuation.empty() ? body : continuation, rejected,
                                  is_conversation && options.form == ApiFormat::anthropic);
-    HttpRequest request{address_of(options), adapted.body(), headers, options.authorities};
+    HttpRequest request{replicas[replica].endpoint.text(), adapted.body(), headers, options.authorities};
     request.is_repeatable = true;
     const std::shared_ptr<HttpCall> call = self.core().service<Http>()->begin(std::move(request));
-    ResponseParser parser(parts);
+    ResponseParser parser(parts, mask);
     HttpCall::News progress;
     std::string error_response;
     const bool can_fail_over = failovers + 1 < replicas.size();
@@ -176,8 +205,8 @@ Task<Completion> LanguageModel::Client::complete(Context& self, const std::strin
       progress = co_await call->next(self, silence.left(time_left));
       if (!progress.is_over && (progress.body.empty() || self.is_dismissed() || time_left == Duration(0))) {
         if (progress.status == 0 && deadline.left() == Duration(0))
-          record_failure(replica, options.url + " hasn't answered in time");
-        deadline.check(options.url, reason.empty() ? "see whether it hangs" : "before that, " + reason);
+          record_failure(replica, name + " hasn't answered in time");
+        deadline.check(name, reason.empty() ? "see whether it hangs" : "before that, " + reason);
         progress.is_over = silence.is_over();
         if (progress.is_over) progress.problem = "it was silent for " + format_duration(silence_limit);
       }
@@ -195,13 +224,13 @@ Task<Completion> LanguageModel::Client::complete(Context& self, const std::strin
       router.record_success(replica);
       completion.tries = attempt;
       const bool has_filled_context = parser.has_filled_context(prompt.tokens);
-      if (!parser.is_paused() && pauses == 0) warn_of_dropped_messages(prompt, completion, rejected, options.url);
+      if (!parser.is_paused() && pauses == 0) warn_of_dropped_messages(prompt, completion, rejected, name);
       completion.text.insert(0, partial.text);
       completion.prompt_tokens += partial.prompt_tokens;
       completion.answer_tokens += partial.answer_tokens;
       if (parser.is_paused()) {
         if (++pauses > max_pauses)
-          throw ModelError(options.url + " gives no answer: it paused more than " + std::to_string(max_pauses) +
+          throw ModelError(name + " gives no answer: it paused more than " + std::to_string(max_pauses) +
                                " times to run tools; ask for less at once",
                            progress.status);
         partial = std::move(completion);
@@ -213,45 +242,45 @@ Task<Completion> LanguageModel::Client::complete(Context& self, const std::strin
       if (completion.prompt_tokens + completion.answer_tokens > 0)
         permit->count(completion.prompt_tokens + completion.answer_tokens);
       if (has_filled_context && is_conversation)
-        throw ContextFull(options.url + " gives no answer: its context filled up while it was answering",
-                          progress.status);
+        throw ContextFull(name + " gives no answer: its context filled up while it was answering", progress.status);
       if (const std::string rejection = parser.rejection_reason(!prompt.tools.empty()); !rejection.empty())
-        throw ModelError(options.url + " gives no answer: " + rejection, progress.status);
+        throw ModelError(name + " gives no answer: " + rejection, progress.status);
       assign_call_ids(completion.calls);
       completion.thoughts = parser.thoughts();
       co_return std::move(completion);
     }
     const std::string& error_body = progress.status == 200 ? parser.error_body : error_response;
     const bool is_context_full = means_context_full(parser.status != 0 ? parser.status : progress.status, error_body);
+    const ServerError error(error_response, mask);
     if (!is_context_full && (progress.status == 400 || progress.status == 422) &&
-        adapted.record_rejection(error_response, options.url)) {
+        adapted.record_rejection(error_response, error, name)) {
       --attempt;  // Adapting the request doesn't use up an attempt.
       continue;
     }
     if (!parser.problem.empty()) {
       reason = "it said: " + parser.problem;
     } else if (progress.status == 200 && progress.problem.empty() && parser.is_unknown_format()) {
-      throw ModelError(address_of(options) + " does not answer as " +
+      throw ModelError(replicas[replica].endpoint.shown() + " does not answer as " +
                            (options.form == ApiFormat::openai ? "chat completions do: " : "a model's server does: ") +
-                           ServerError(parser.plain()).text,
+                           ServerError(parser.plain(), mask).text,
                        progress.status);
     } else if (progress.status == 200) {
       reason = "its answer broke off" + (progress.problem.empty() ? "" : " (" + progress.problem + ")");
     } else if (progress.status == 0) {
       reason = "it could not be reached (" + progress.problem + ")";
     } else {
-      const ServerError error(error_response);
       reason = "it answered " + std::to_string(progress.status) + ": " + error.text;
       if (json::parse(prompt.settings, nullptr, false).contains(error.part))
         reason += "; change \"" + error.part + "\" in Prompt::settings, or leave it out";
       if (options.form == ApiFormat::openai && error_response.find("v1/responses") != std::string::npos)
         reason += "; set ModelOptions::form to ApiFormat::responses";
     }
-    const std::string message = options.url + " gives no answer: " + reason;
+    const std::string message = name + " gives no answer: " + reason;
     const int status = parser.status != 0 ? parser.status : progress.status;
     if (is_context_full) throw ContextFull(message, status);
     if (status == 400 && means_reasoning_expired(error_body)) throw ReasoningExpired(message, status);
-    if (status != 200 && !is_transient_status(status)) throw ModelError(message, status);
+    const std::string should_retry = progress.status == 200 ? "" : header_of(progress, "x-should-retry");
+    if (!is_worth_retrying(status == 200 ? 0 : status, error_body, should_retry)) throw ModelError(message, status);
     record_failure(replica, message, requested_wait(progress));
     if (on_text && !completion.text.empty())
       throw ModelError(message + "; a part of the answer was heard", progress.status);
@@ -300,14 +329,14 @@ Task<Completion> LanguageModel::begin(Context& self, Prompt prompt, Duration tim
                                       bool is_conversation) const {
   const std::shared_ptr<Client> client = client_;
   AnswerCache* const cache = client->cache.get();
-  const ModelOptions& options = client->replicas.front().options;
+  const Replica& first = client->replicas.front();
   const QuestionDeadline deadline(self, timeout);
-  const std::string body = body_of(options, prompt);
+  const std::string body = body_of(client->options, prompt);
   if (!cache || !prompt.tools.empty())
     co_return co_await client->complete(self, body, prompt, deadline, on_text, is_conversation);
 
   ++cache->asked;
-  AnswerCache::Wish pending(*cache, options.url + "\n" + body, self.address());
+  AnswerCache::Wish pending(*cache, first.cache_name + "\n" + body, self.address());
   std::optional<Completion> cached;
   for (;;) {
     const std::uint64_t ticket = self.new_ticket();
@@ -317,7 +346,7 @@ Task<Completion> LanguageModel::begin(Context& self, Prompt prompt, Duration tim
     co_await Interruptible(self, ticket, deadline.left());
     cached = pending.answer();
     if (cached) break;
-    deadline.check(options.url, "another agent had asked the same, and waits as well");
+    deadline.check(first.name, "another agent had asked the same, and waits as well");
   }
   if (cached) {
     ++cache->joined;
@@ -341,7 +370,7 @@ Task<Completion> LanguageModel::begin(Context& self, Prompt prompt, Duration tim
     completion = co_await client->complete(self, body, prompt, deadline, on_text, is_conversation);
   } catch (const ModelError& e) {
     // The other waiting agents would get the same error.
-    if (e.status != 0 && !is_transient_status(e.status)) pending.fail(std::current_exception());
+    if (e.status != 0 && !is_worth_retrying(e.status)) pending.fail(std::current_exception());
     throw;
   }
   const auto store_answer = [&cache, &pending, &completion] { cache->file.keep(pending.question(), completion); };

@@ -24,7 +24,9 @@ enum class ApiFormat { openai, anthropic, responses };
 
 // The address of a model, and the limits for requests to it.
 struct ModelOptions {
-  std::string url = {};                 // The base URL, without /chat/completions, /messages or /responses.
+  // The base URL, without /chat/completions, /messages or /responses. It may have a query, and user:password@ for basic
+  // authentication. Errors show neither.
+  std::string url = {};
   std::string key = {};                 // The API key. It's refused for unencrypted http:// to another machine.
   std::string name = {};                // The model's name.
   std::size_t calls = 16;               // The maximum number of concurrent requests; others are queued.

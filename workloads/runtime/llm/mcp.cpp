@@ -9,6 +9,8 @@
 #include "workloads/runtime/llm/mcp_headers.h"
 #include "workloads/runtime/llm/mcp_process.h"
 #include "workloads/runtime/llm/request_body.h"
+#include "workloads/runtime/llm/secrets.h"
+#include "workloads/runtime/llm/url.h"
 
 namespace workloads::agents {
 namespace {
@@ -24,23 +26,6 @@ constexpr Duration notification_timeout = std::chrono::seconds{10};
 std::string dump_json(const json& value) { return value.dump(-1, ' ', false, json::error_handler_t::replace); }
 
 json client_info() { return {{"name", "swarmperf"}, {"version", "1"}}; }
-
-// Returns the address that a redirect leads to, or "" if it has a different origin, because that origin mustn't receive
-// the user's headers.
-std::string redirect_target(const std::string& url, const std::string& location) {
-  const std::size_t host = url.find("://") + 3;
-  const std::string origin = url.substr(0, url.find_first_of("/?#", host));
-  std::string target = location;
-  if (location.starts_with("//")) {
-    target = url.substr(0, host - 2) + location;
-  } else if (location.starts_with('/')) {
-    target = origin + location;
-  } else if (!location.empty() && location.find(':') >= location.find_first_of("/?#")) {
-    const std::string path = url.substr(0, url.find_first_of("?#"));
-    target = (path == origin ? origin + "/" : path.substr(0, path.rfind('/') + 1)) + location;
-  }
-  return target.starts_with(origin + "/") ? target : "";
-}
 
 // Finds the response in a stream of server-sent events. The "data:" lines up to an empty line form one message.
 class EventStream {
@@ -80,10 +65,19 @@ struct SessionEnded : McpError {
 
 class Session {
  public:
-  explicit Session(const McpServer& config) : config_(config), url_(config.url) {
-    if (!config_.command.empty()) process_ = std::make_unique<McpProcess>(config_.command);
+  explicit Session(const McpServer& config)
+      : config_(config), url_(Url::parse(config.url)), name_(url_ ? url_->shown() : config.command.front()) {
+    if (url_) {
+      mask_.add(*url_);
+      mask_.add(config.headers);
+    } else {
+      const std::vector<std::string> named = named_variables(config.environment);
+      mask_.add(named);
+      process_ = std::make_unique<McpProcess>(config.command, named);
+    }
   }
-  std::string name() const { return config_.command.empty() ? config_.url : config_.command.front(); }
+  const std::string& name() const { return name_; }
+  const SecretMask& mask() const { return mask_; }
 
   // Returns whether requests must repeat their method and arguments in HTTP headers (mcp_headers.h).
   bool uses_routing_headers() const { return is_stateless_ && !process_; }
@@ -132,7 +126,7 @@ class Session {
     if (answer.is_object() && answer.contains("result") && answer["result"].is_object()) co_return answer["result"];
     const std::string reason = answer.is_object() ? text_at(answer.value("error", json()), "message") : "";
     throw McpError("the MCP server " + name() + " refuses " + method + ": " +
-                   (reason.empty() ? response.substr(0, 300) : reason));
+                   (reason.empty() ? mask_(response).substr(0, 300) : mask_(reason)));
   }
 
   // The handshake is tried first, because older servers may exit or stay silent if anything precedes it. A stateless
@@ -177,7 +171,7 @@ class Session {
 
   HttpRequest make_request(std::string line) const {
     HttpRequest request;
-    request.url = url_;
+    request.url = url_->text();
     request.body = std::move(line);
     request.headers = config_.headers;
     request.headers.emplace_back("Content-Type: application/json");
@@ -216,17 +210,22 @@ class Session {
       return has_response;
     };
     HttpResponse response;
+    Url current = *url_;
     for (int redirects = 0;; ++redirects) {
       response = co_await fetch_from(self, request, deadline.left(), on_body);
       if (response.status < 300 || response.status > 399) break;
-      const std::string location = response.header("Location");
-      request.url = redirect_target(request.url, location);
+      const std::optional<Url> target = current.redirected_to(response.header("Location"));
+      // Another origin mustn't receive the user's headers.
+      const bool is_trusted = target && target->has_same_origin(current);
       // Only these two statuses allow a POST to be repeated.
-      if ((response.status != 307 && response.status != 308) || request.url.empty() || redirects == max_redirects)
-        throw HttpError("it answered " + std::to_string(response.status) + ", and redirects to '" + location +
+      if ((response.status != 307 && response.status != 308) || !is_trusted || redirects == max_redirects)
+        throw HttpError("it answered " + std::to_string(response.status) + ", and redirects to '" +
+                        (target ? mask_(target->shown()) : "an invalid address") +
                         "'; if you trust that address, set McpServer::url to it");
+      current = *target;
+      request.url = current.text();
       events = EventStream();
-      if (protocol_version_.empty()) url_ = request.url;  // After the handshake, tools read url_ concurrently.
+      if (protocol_version_.empty()) url_ = current;  // After the handshake, tools read url_ concurrently.
     }
     // The protocol specifies 404, but many servers respond with 400: "No valid session ID provided".
     const bool is_unknown_session =
@@ -235,7 +234,7 @@ class Session {
       throw SessionEnded("the MCP server " + name() + " forgets each session at once; if several servers share this " +
                          "address, each session has to stay with one of them");
     if (response.status < 200 || response.status > 299)
-      throw HttpError("it answered " + std::to_string(response.status) + ": " + response.body.substr(0, 300));
+      throw HttpError("it answered " + std::to_string(response.status) + ": " + mask_(response.body).substr(0, 300));
     // After the handshake, tools read session_id_ concurrently.
     if (protocol_version_.empty()) session_id_ = response.header("Mcp-Session-Id");
     if (!response.header("Content-Type").starts_with("text/event-stream")) co_return response.body;
@@ -249,10 +248,13 @@ class Session {
   }
 
   const McpServer& config_;
+  std::optional<Url> url_;  // It's empty for a child process. begin() may follow a redirect.
+  const std::string name_;
+  SecretMask mask_;
   std::unique_ptr<McpProcess> process_;
   std::atomic<std::uint64_t> last_id_{0};
-  std::string url_, protocol_version_, session_id_;  // Set by begin().
-  bool is_stateless_ = false;                        // Also set by begin().
+  std::string protocol_version_, session_id_;  // Set by begin().
+  bool is_stateless_ = false;                  // Also set by begin().
 };
 
 // The connection that all tools of one server share.
@@ -322,7 +324,7 @@ Task<std::string> call_tool(Context& self, std::shared_ptr<Server> server, std::
     parameters["requestState"] = result["requestState"];
   }
   std::string content = tool_result_text(result);
-  if (is_true_at(result, "isError")) throw McpError(content);
+  if (is_true_at(result, "isError")) throw McpError(server->session()->mask()(content));
   co_return content;
 }
 
@@ -396,7 +398,7 @@ Task<std::vector<Tool>> list_tools(Context& self, McpServer config) {
         if (server->session()->uses_routing_headers())
           mcp_argument_headers(member_at(description, "inputSchema"), json());
       } catch (const std::invalid_argument& e) {
-        print_warning("the tool " + name + " of " + server->config().url + " is left out, because " + e.what());
+        print_warning("the tool " + name + " of " + server->session()->name() + " is left out, because " + e.what());
         continue;
       }
       names.push_back(std::move(name));
@@ -417,8 +419,13 @@ Task<std::vector<Tool>> list_tools(Context& self, McpServer config) {
 Task<std::vector<Tool>> tools_of(Context& self, const McpServer& server) {
   if (server.command.empty() == server.url.empty())
     throw std::invalid_argument("McpServer wants either a command or a url");
-  if (server.url.starts_with("http://") && !server.headers.empty() && !is_loopback_url(server.url))
-    throw std::invalid_argument("all could read the headers on their way to " + server.url + "; use https://");
+  if (!server.url.empty()) {
+    const Url url(server.url, "McpServer::url");
+    if (url.is_exposed() && !server.headers.empty())
+      throw std::invalid_argument("all could read the headers on their way to " + url.shown() + "; use https://");
+    if (url.is_exposed() && url.has_credentials())
+      throw std::invalid_argument("anyone could read the password on its way to " + url.shown() + "; use https://");
+  }
   return list_tools(self, server);
 }
 

@@ -21,6 +21,9 @@ struct McpServer {
   std::vector<std::string> headers = {};  // "Authorization: Bearer ..."; refused for http:// to another machine
   Duration start_within = std::chrono::minutes{1};  // The timeout for starting and listing the tools.
   Duration call_within = std::chrono::minutes{5};   // Becomes ToolOptions::within.
+  // The child process only inherits HOME, LOGNAME, PATH, SHELL, TERM and USER, so that it can't read your keys. Add
+  // "NAME=value" to set a variable, or "NAME" to pass on this process's value.
+  std::vector<std::string> environment = {};
 };
 
 // Thrown if the server returns an error or doesn't respond. The message includes the server's error.
@@ -28,7 +31,7 @@ struct McpError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// Throws McpError, or std::invalid_argument unless exactly one of `command` and `url` is set.
+// Throws McpError, or std::invalid_argument unless there is either a `command` or a valid `url`.
 Task<std::vector<Tool>> tools_of(Context& self, const McpServer& server);
 
 }  // namespace workloads::agents

@@ -119,6 +119,23 @@ TEST(McpServers, WorkAsChildProcesses) {
   EXPECT_EQ(problem, "");
 }
 
+TEST(McpServers, OnlyGetHarmlessAndNamedVariables) {
+  const workloads::TemporaryFolder folder;
+  ::setenv("TEST_MODEL_KEY", "private", 1);
+  ::setenv("TEST_SHOP_TOKEN", "shared", 1);
+  // The shell adds variables of its own, so this reads those that it was started with.
+  const McpServer server{.command = {"sh", "-c", "cat /proc/$$/environ > " + folder.path + "/seen; exit"},
+                         .environment = {"TEST_SHOP_TOKEN", "TEST_UNSET", "MODE=a=b", "HOME=/elsewhere"}};
+  EXPECT_THAT(run([&](Context& self) -> Task<> { co_await tools_of(self, server); }), HasSubstr("sh has ended"));
+  std::vector<std::string> expected = {"TEST_SHOP_TOKEN=shared", "MODE=a=b", "HOME=/elsewhere"}, seen;
+  for (const std::string name : {"LOGNAME", "PATH", "SHELL", "TERM", "USER"}) {
+    if (const char* const value = std::getenv(name.c_str())) expected.push_back(name + "=" + value);
+  }
+  std::ifstream file(folder.path + "/seen");
+  for (std::string variable; std::getline(file, variable, '\0');) seen.push_back(variable);
+  EXPECT_THAT(seen, ::testing::UnorderedElementsAreArray(expected));
+}
+
 // This server reads a single byte, and reads the rest only after its own output has been consumed.
 TEST(McpProcesses, DoNotDeadlockOnLargeOutput) {
   const std::vector<std::string> command = {"python3", "-c", R"(
@@ -335,7 +352,7 @@ TEST(McpServers, ReportErrors) {
 
 TEST(Http, RequiresAUrlWithAScheme) {
   EXPECT_THAT(run([](Context& self) -> Task<> { co_await fetch(self, "localhost/page", 10s); }),
-              HasSubstr("begins with http:// or https://, and not 'localhost/page'"));
+              HasSubstr("the address for fetch() isn't valid; an address begins with http:// or https://"));
 }
 
 // The server may have carried out the request before it failed, whether the connection was new or reused.

@@ -2,29 +2,17 @@
 
 #include <algorithm>
 #include <cctype>
-#include <cstdint>
 #include <set>
 #include <stdexcept>
 #include <string_view>
 
+#include "workloads/runtime/llm/base64.h"
 #include "workloads/runtime/llm/lenient_json.h"
 
 namespace workloads::agents {
 namespace {
 
 using nlohmann::json;
-
-std::string to_base64(std::string_view bytes) {
-  constexpr std::string_view digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string text;
-  for (std::size_t at = 0; at < bytes.size(); at += 3) {
-    const std::string_view group = bytes.substr(at, 3);
-    std::uint32_t bits = 0;
-    for (std::size_t i = 0; i < 3; ++i) bits = bits << 8 | (i < group.size() ? std::uint8_t(group[i]) : 0u);
-    for (std::size_t i = 0; i < 4; ++i) text += i <= group.size() ? digits[bits >> (18 - 6 * i) & 63] : '=';
-  }
-  return text;
-}
 
 void add_argument_headers(const json& schema, const json& value, std::set<std::string>& names,
                           std::vector<std::string>& headers) {

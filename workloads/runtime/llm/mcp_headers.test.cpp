@@ -89,7 +89,8 @@ TEST(McpRedirects, AreFollowedOnlyWithinTheOrigin) {
     const FakeModelServer server([&](const json&) -> json {
       return {{"status", 307}, {"headers", "Location: " + location + "\r\n"}, {"body", ""}};
     });
-    EXPECT_THAT(call_only_tool({.url = server.url()}, "{}"), HasSubstr("redirects to '" + location + "'"));
+    const std::string target = location == "/v1" ? server.url() : other.url();
+    EXPECT_THAT(call_only_tool({.url = server.url()}, "{}"), HasSubstr("redirects to '" + target + "'"));
   }
   EXPECT_EQ(other.connections(), 0);
 }

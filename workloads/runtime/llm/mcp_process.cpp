@@ -8,13 +8,12 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <cstdlib>
 #include <cstring>
 #include <thread>
 
 #include "workloads/runtime/agents/deadline.h"
 #include "workloads/runtime/llm/lenient_json.h"
-
-extern char** environ;
 
 namespace workloads::agents {
 namespace {
@@ -39,6 +38,27 @@ void terminate_child(int child) {
   waitpid(child, nullptr, 0);
 }
 
+// Returns the child's whole environment. The inherited names are those of MCP's SDKs for Python and TypeScript.
+std::vector<std::string> child_environment(const std::vector<std::string>& variables) {
+  std::map<std::string, std::string> by_name;
+  for (const auto& list : {named_variables({"HOME", "LOGNAME", "PATH", "SHELL", "TERM", "USER"}), variables}) {
+    for (const std::string& variable : list) by_name[variable.substr(0, variable.find('='))] = variable;
+  }
+  std::vector<std::string> environment;
+  environment.reserve(by_name.size());
+  for (const auto& [name, variable] : by_name) environment.push_back(variable);
+  return environment;
+}
+
+// Returns the null-terminated array that posix_spawn() takes.
+std::vector<char*> pointers_to(const std::vector<std::string>& words) {
+  std::vector<char*> pointers;
+  pointers.reserve(words.size() + 1);
+  for (const std::string& word : words) pointers.push_back(const_cast<char*>(word.c_str()));
+  pointers.push_back(nullptr);
+  return pointers;
+}
+
 }  // namespace
 
 std::string reply_to_request(const nlohmann::json& message) {
@@ -52,7 +72,19 @@ std::string reply_to_request(const nlohmann::json& message) {
   return reply.dump();
 }
 
-McpProcess::McpProcess(const std::vector<std::string>& command)
+std::vector<std::string> named_variables(const std::vector<std::string>& entries) {
+  std::vector<std::string> variables;
+  for (const std::string& entry : entries) {
+    if (entry.find('=') != std::string::npos) {
+      variables.push_back(entry);
+    } else if (const char* const value = std::getenv(entry.c_str())) {
+      variables.push_back(entry + "=" + value);
+    }
+  }
+  return variables;
+}
+
+McpProcess::McpProcess(const std::vector<std::string>& command, const std::vector<std::string>& variables)
     : name_(command.front()), shared_(std::make_shared<Shared>()) {
   // With a socket instead of a pipe, writing to a process that has exited gives an error, not SIGPIPE.
   int sockets[2];
@@ -60,15 +92,14 @@ McpProcess::McpProcess(const std::vector<std::string>& command)
   if (shared_->wake < 0 || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets) != 0)
     throw std::runtime_error(name_ + " cannot be started: " + std::strerror(errno));
   shared_->program = sockets[0];
-  std::vector<char*> argv;
-  for (const std::string& word : command) argv.push_back(const_cast<char*>(word.c_str()));
-  argv.push_back(nullptr);
+  const std::vector<std::string> environment = child_environment(variables);
+  const std::vector<char*> argv = pointers_to(command), envp = pointers_to(environment);
   posix_spawn_file_actions_t actions;
   posix_spawn_file_actions_init(&actions);
   posix_spawn_file_actions_adddup2(&actions, sockets[1], STDIN_FILENO);
   posix_spawn_file_actions_adddup2(&actions, sockets[1], STDOUT_FILENO);
   pid_t child = 0;
-  const int code = posix_spawnp(&child, argv[0], &actions, nullptr, argv.data(), environ);
+  const int code = posix_spawnp(&child, argv[0], &actions, nullptr, argv.data(), envp.data());
   posix_spawn_file_actions_destroy(&actions);
   close(sockets[1]);
   if (code != 0) throw std::runtime_error(name_ + " cannot be started: " + std::strerror(code));

@@ -15,10 +15,14 @@ namespace workloads::agents {
 // and other requests are refused.
 std::string reply_to_request(const nlohmann::json& message);
 
+// Returns the entries of McpServer::environment as "NAME=value". A name that this process doesn't have is left out.
+std::vector<std::string> named_variables(const std::vector<std::string>& entries);
+
 class McpProcess {
  public:
-  // Throws std::runtime_error if the process can't be started.
-  explicit McpProcess(const std::vector<std::string>& command);
+  // The process gets a few harmless variables, and `variables` ("NAME=value"). Throws std::runtime_error if it can't be
+  // started.
+  explicit McpProcess(const std::vector<std::string>& command, const std::vector<std::string>& variables = {});
   // Closes the process's standard input, and kills the process if it doesn't exit by itself.
   ~McpProcess();
   McpProcess(const McpProcess&) = delete;

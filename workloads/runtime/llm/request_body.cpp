@@ -267,9 +267,9 @@ std::string body_after_pause(const std::string& body, const ResponseParser& paus
   return request.dump();
 }
 
-std::string address_of(const ModelOptions& options) {
-  if (options.form == ApiFormat::responses) return options.url + "/responses";
-  return options.url + (options.form == ApiFormat::anthropic ? "/messages" : "/chat/completions");
+std::string path_of(ApiFormat form) {
+  if (form == ApiFormat::responses) return "/responses";
+  return form == ApiFormat::anthropic ? "/messages" : "/chat/completions";
 }
 
 std::vector<std::string> headers_of(const ModelOptions& options, const std::vector<std::string>& extra) {

@@ -13,9 +13,9 @@ class ResponseParser;
 std::string body_of(const ModelOptions& options, const Prompt& prompt);
 // Returns the request that makes Anthropic's server continue after a pause. `body` is the original request.
 std::string body_after_pause(const std::string& body, const ResponseParser& paused);
-// These return the URL to which requests are posted, and their headers, including authentication. The `extra` headers
-// replace built-in ones of the same name.
-std::string address_of(const ModelOptions& options);
+// These return the path below ModelOptions::url to which requests are posted, and their headers, including
+// authentication. The `extra` headers replace built-in ones of the same name.
+std::string path_of(ApiFormat form);
 std::vector<std::string> headers_of(const ModelOptions& options, const std::vector<std::string>& extra);
 // Returns the names under which models see an MCP server's tools. Characters that model servers reject become _, so
 // files.read becomes files_read. If the result collides with another tool's name or is longer than 64 characters, it

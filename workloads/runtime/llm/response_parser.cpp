@@ -101,7 +101,8 @@ std::string text_of_parts(const json& parts) {
   return text;
 }
 
-ServerError::ServerError(const std::string& body) : text(body.substr(0, max_error_bytes)) {
+ServerError::ServerError(const std::string& body, const SecretMask& mask)
+    : text(mask(body).substr(0, max_error_bytes)) {
   const json parsed = json::parse(body, nullptr, false);
   if (!parsed.contains("error") && text_at(parsed, "type") != "error") return;
   const json& error = parsed.contains("error") ? parsed["error"] : parsed;
@@ -110,6 +111,7 @@ ServerError::ServerError(const std::string& body) : text(body.substr(0, max_erro
   };
   if (error.is_string()) text = error;
   read("message", text);
+  text = mask(std::move(text));
   read("param", part);
 }
 
@@ -175,7 +177,7 @@ std::string ResponseParser::rejection_reason(bool has_tools) const {
     return "it calls a tool that it does not name";
   if (!calls.empty() && !has_tools)
     return "it calls the tool " + calls.front().name + ", which it wasn't offered by Prompt::tools";
-  if (!refusal_.empty()) return "it refuses: " + refusal_;
+  if (!refusal_.empty()) return "it refuses: " + mask_(refusal_);
   if (is_filtered_) return "a content filter has stopped its answer";
   if (completion.is_cut && !calls.empty())
     return std::string("it has used up its tokens in the middle of a tool call") + token_limit_hint;
@@ -240,12 +242,12 @@ void ResponseParser::read_event(std::string_view data, std::string& text) {
   const json parsed = read_json(data);
   // Skipping an unreadable event would silently change the answer.
   if (parsed.is_discarded() && data.find('{') != std::string_view::npos)
-    problem = std::string(data.substr(0, max_error_bytes)) + ", which isn't JSON";
+    problem = mask_(std::string(data)).substr(0, max_error_bytes) + ", which isn't JSON";
   if (!parsed.is_object()) return;
   const Event event(parsed);
   if (!event["error"].is_null() || event["type"] == "error") {
     error_body = data;
-    problem = ServerError(error_body).text;
+    problem = ServerError(error_body, mask_).text;
     status = int(event.at("error").number("code"));
   }
   if (event["object"] == "response" || event.string("type").starts_with("response.")) return read_response(event, text);
@@ -407,7 +409,7 @@ void ResponseParser::read_response(const Event& event, std::string& text) {
   if (has_ended_turn_ || state == "incomplete") return;
   const Event error = response.at("error");
   error_body = error.node.dump();
-  problem = error.string("message").empty() ? "status " + state : error.string("message");
+  problem = error.string("message").empty() ? "status " + state : mask_(error.string("message"));
   status = is_one_of({"", "server_error", "rate_limit_exceeded"}, error.string("code")) ? 0 : 400;
 }
 

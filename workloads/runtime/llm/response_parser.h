@@ -8,13 +8,14 @@
 #include <vector>
 
 #include "workloads/runtime/llm/language_model.h"
+#include "workloads/runtime/llm/secrets.h"
 
 namespace workloads::agents {
 
 // A server's error response, usually {"error": {"message": ..., "param": ...}}. `part` is the request parameter that
 // caused the error, or "" if the server doesn't name it.
 struct ServerError {
-  explicit ServerError(const std::string& body);
+  ServerError(const std::string& body, const SecretMask& mask);
   std::string text, part;
 };
 
@@ -24,7 +25,9 @@ std::string text_of_parts(const nlohmann::json& parts);
 class ResponseParser {
  public:
   // If Anthropic's server paused and now sends the rest of its turn, pass the parts() of the previous parser.
-  explicit ResponseParser(nlohmann::json earlier_parts = nlohmann::json::array()) : parts_(std::move(earlier_parts)) {}
+  // `mask` applies to the server's errors.
+  explicit ResponseParser(nlohmann::json earlier_parts = nlohmann::json::array(), SecretMask mask = {})
+      : mask_(std::move(mask)), parts_(std::move(earlier_parts)) {}
   // Consumes more of the response, and returns the new text.
   std::string read(const std::string& bytes);
   // Call this at the end of the response. If the server didn't stream, returns the text of its single JSON object.
@@ -66,6 +69,7 @@ class ResponseParser {
   void read_item(const Event& item);                                   // One output item of that format.
   std::size_t position_of(const ToolCall& piece, std::int64_t index);  // Adds the call if it's new.
 
+  SecretMask mask_;
   std::string partial_line_;
   std::string split_event_;  // An event that ends in a high surrogate.
   std::string plain_;        // The lines that aren't events.

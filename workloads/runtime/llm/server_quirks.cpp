@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "workloads/runtime/agents/core.h"
-#include "workloads/runtime/llm/response_parser.h"
 
 namespace workloads::agents {
 namespace {
@@ -70,9 +69,9 @@ AdaptedRequest::AdaptedRequest(std::string full_body, RejectedFields& rejected, 
   body_ = request.dump();
 }
 
-bool AdaptedRequest::record_rejection(const std::string& error_body, const std::string& url) const {
+bool AdaptedRequest::record_rejection(const std::string& error_body, const ServerError& error,
+                                      const std::string& url) const {
   json request = json::parse(body_);
-  const ServerError error(error_body);
   const auto mentions = [&error_body](const char* word) { return error_body.find(word) != std::string::npos; };
   bool has_rejected_field = false;
   const auto mark_rejected = [&](const std::string& name, const std::string& warning = "") {
@@ -103,6 +102,19 @@ bool AdaptedRequest::record_rejection(const std::string& error_body, const std::
                     "rejects \"" + name + "\" in its earlier answers, so it's left out from now on");
   }
   return has_rejected_field;
+}
+
+bool is_worth_retrying(int status, const std::string& error_body, const std::string& should_retry) {
+  // These come with status 429 like a rate limit, but last until somebody pays.
+  const char* const quota_pattern =
+      R"re("(insufficient_quota|billing_(hard_limit_reached|not_active|error)|exceeded_current_quota_error)")re";
+  // An error in a stream has no status that would show that it's permanent.
+  const char* const wrong_request_pattern =
+      R"re("((invalid_request|authentication|permission|not_found)_error|invalid_api_key|model_not_found)")re";
+  if (error_matches(error_body, quota_pattern)) return false;
+  if (should_retry == "true" || should_retry == "false") return should_retry == "true";
+  if (status == 0) return !error_matches(error_body, wrong_request_pattern);
+  return status == 408 || status == 425 || status == 429 || (status >= 500 && status != 501);
 }
 
 bool means_context_full(int status, const std::string& error_body) {

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "workloads/runtime/llm/language_model.h"
+#include "workloads/runtime/llm/response_parser.h"
 
 namespace workloads::agents {
 
@@ -25,13 +26,17 @@ class AdaptedRequest {
   AdaptedRequest(std::string full_body, RejectedFields& rejected, bool asks_for_cache);
   const std::string& body() const { return body_; }
   // Records the fields that the server's error rejects. Returns true if there are any, so that a retry may succeed.
-  bool record_rejection(const std::string& error_body, const std::string& url) const;
+  bool record_rejection(const std::string& error_body, const ServerError& error, const std::string& url) const;
 
  private:
   std::string body_;
   RejectedFields& rejected_;
   bool has_added_cache_control_ = false;
 };
+
+// Returns whether another attempt may succeed, because the server is overloaded, a gateway failed, or the answer broke
+// off. `status` is 0 if there's none, and `should_retry` is the header x-should-retry of OpenAI and Anthropic.
+bool is_worth_retrying(int status, const std::string& error_body = "", const std::string& should_retry = "");
 
 // Returns whether an error means that the request is too long for the model.
 bool means_context_full(int status, const std::string& error_body);

@@ -1,5 +1,7 @@
 #include "workloads/runtime/state/step_log.h"
 
+#include <algorithm>
+
 #include "workloads/runtime/state/sqlite_file.h"
 
 namespace workloads::swarm {
@@ -17,7 +19,16 @@ struct StepLog::Parts {
     return true;
   }
 
+  // In WAL mode, "full" makes each commit wait for the disk, and "normal" only a checkpoint.
+  bool set_syncing(bool must_sync) {
+    if (must_sync == is_syncing) return true;
+    if (!file.run(must_sync ? "pragma synchronous = full" : "pragma synchronous = normal")) return false;
+    is_syncing = must_sync;
+    return true;
+  }
+
   SqliteFile file{"agents' steps"};
+  bool is_syncing = false;
   bool is_usable = false;
 };
 
@@ -36,6 +47,9 @@ const std::string& StepLog::problem() const { return parts_->file.problem(); }
 bool StepLog::append(std::span<const NewSteps> batches) {
   SqliteFile& file = parts_->file;
   if (!parts_->is_usable) return false;
+  const bool must_sync =
+      std::any_of(batches.begin(), batches.end(), [](const NewSteps& batch) { return batch.must_sync; });
+  if (!parts_->set_syncing(must_sync)) return file.fail("cannot be written");
   if (!file.run("begin immediate")) return file.fail("the file is locked");
   if (parts_->insert(batches) && (file.run("commit") || file.fail("cannot be written"))) return true;
   file.run("rollback");

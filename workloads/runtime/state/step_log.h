@@ -1,6 +1,6 @@
 // An append-only log of each agent's steps, stored as strings in a SQLite file. Appending to a long record costs no
 // more than to a short one. Once append() has returned, the steps survive the process being killed. After a power
-// failure, the latest steps may be missing, because writes aren't synced to disk.
+// failure, the latest steps may be missing, but none before the last one with `must_sync`.
 #pragma once
 
 #include <cstdint>
@@ -16,6 +16,7 @@ struct NewSteps {
   std::string record;
   std::uint64_t first = 0;  // The index of the first new step, i.e. the record's current length.
   std::vector<std::string> steps;
+  bool must_sync = false;  // Whether append() waits until the steps are on the disk.
 };
 
 class StepLog {
