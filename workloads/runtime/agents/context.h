@@ -88,7 +88,7 @@ class Context : public AgentSpawner, public detail::CacheAllocated {
     return {*this, any_message, timeout};
   }
   // Sends text, or a value of your own type (typed.h). If the recipient has ended, the message is dropped. Throws
-  // MailboxFull.
+  // MailboxFull, or RemoteError if NATS refuses a message to another process (remote/remote.h).
   SendResult send(Address to, std::string body);
   // Answers a question. If `message` came from send() instead of ask(), the reply is an ordinary message.
   SendResult reply(Message& message, std::string body);

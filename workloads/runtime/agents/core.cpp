@@ -109,7 +109,23 @@ void Core::close() {
   alarms_.reset();
   closes_ = true;
   for (const std::shared_ptr<Service>& service : services_) service->stop();
+  warn_of_unread_messages();
   for (AgentSlot* slot : seats_) slot->close();
+}
+
+// Background agents don't count, because the program has said that nothing should wait for them.
+void Core::warn_of_unread_messages() const {
+  std::uint64_t unread = 0;
+  {
+    const std::lock_guard lock(mutex_);
+    for (const AgentSlot* slot : seats_) {
+      if (slot->now != nobody && !slot->spec.is_internal && !slot->spec.options.background)
+        unread += slot->unread_messages();
+    }
+  }
+  if (unread > 0)
+    print_warning("messages were dropped, because the system ended before its agents had read them: " +
+                  std::to_string(unread) + "; to handle them, let System::run() return by itself first");
 }
 
 bool Core::has_room(Address agent) const {

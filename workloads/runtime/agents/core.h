@@ -38,6 +38,7 @@ class Service {
 // Delivers messages to agents in other processes, whose addresses are outside this process's slots (remote/remote.h).
 class Carrier : public Service {
  public:
+  // Throws if a message of the kind `message` can't be sent. A question goes back to its sender instead.
   virtual void carry(std::unique_ptr<TicketMessage> message) = 0;
   // Called when a local agent has ended.
   virtual void left(Address) {}
@@ -172,6 +173,7 @@ class Core {
                  bool is_internal);
   void post_counted(AgentSlot& slot, TicketMessage& message);
   void dismiss(const std::vector<Address>& agents);
+  void warn_of_unread_messages() const;
   void watch();
 
   const SystemOptions plan_;

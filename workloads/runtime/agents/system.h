@@ -64,11 +64,12 @@ struct SystemOptions {
 class System : public AgentSpawner {
  public:
   explicit System(SystemOptions options = {});
-  // Remaining agents are destroyed at the point where they are suspended.
+  // Remaining agents are destroyed at the point where they are suspended. If any but background agents have unread
+  // messages, their number is printed.
   ~System() override;
   System(const System&) = delete;
 
-  // These are for threads that aren't agents. send() throws MailboxFull (context.h).
+  // These are for threads that aren't agents. send() throws like Context::send().
   void send(Address to, std::string body);
   std::optional<std::string> ask(Address to, std::string body, Duration timeout);
   // These overloads take values of your own types (typed.h).

@@ -533,6 +533,20 @@ TEST(Agents, ReleaseTheirResourcesAtShutdown) {
   EXPECT_EQ(held.use_count(), 1);
 }
 
+TEST(Agents, ReportTheUnreadMessagesThatTheirSystemsEndDrops) {
+  const auto sleeper = [](Context& self) -> Agent { co_await self.sleep(24h); };
+  testing::internal::CaptureStderr();
+  {
+    System system;
+    for (const Address agent :
+         {system.spawn(sleeper), system.spawn(sleeper), system.spawn({.background = true}, sleeper)}) {
+      for (int i = 0; i < 250; ++i) system.send(agent, "row");
+    }
+    EXPECT_EQ(system.ask(system.spawn(echo), "read", 1min), "read");
+  }
+  EXPECT_THAT(testing::internal::GetCapturedStderr(), HasSubstr("before its agents had read them: 500;"));
+}
+
 TEST(Agents, StopEndsARunWhileAgentsAreWaiting) {
   for (const bool caller_works : {false, true}) {
     System system({.workers = 2, .caller_works = caller_works});

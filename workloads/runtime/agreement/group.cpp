@@ -8,6 +8,7 @@
 #include "workloads/runtime/agreement/bytes.h"
 #include "workloads/runtime/agreement/record_file.h"
 #include "workloads/runtime/latency.h"
+#include "workloads/runtime/remote/remote.h"
 
 namespace workloads::agreement {
 
@@ -87,8 +88,12 @@ Agent Group::take_part(Context& self, std::shared_ptr<Member> member) {
     // Votes and decisions are stored before any message that depends on them is sent.
     for (const std::string& record : council.take_records()) member->store_record(record);
     for (Council::Outgoing& message : council.take_letters()) {
-      if (member->has_addresses && message.to < member->members.size())
+      if (!member->has_addresses || message.to >= member->members.size()) continue;
+      try {
         self.send(member->members[message.to], protocol_tag + message.letter);
+      } catch (const RemoteError&) {  // The protocol recovers from lost messages, and the Remote has reported this one.
+        continue;
+      }
     }
     for (; delivered < council.size(); ++delivered) {
       if (proposers.empty() && readers.empty()) {

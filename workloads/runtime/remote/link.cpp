@@ -26,6 +26,10 @@ using Incoming = ServerConnection::Incoming;
 
 // These words replace <asked> if the sender wants to know when the agent ends, instead of an answer.
 constexpr const char *watch_word = "watch", *link_word = "link";
+// This word replaces the agents in the reply subject of a message that no agent has sent. Only the server replies to
+// it.
+constexpr const char* no_sender_word = "nobody";
+constexpr std::uint64_t report_interval_ns = 1'000'000'000;  // A stream of lost messages gets one report a second.
 
 // The dot-separated numbers at the start of a subject.
 struct SubjectNumbers {
@@ -59,13 +63,16 @@ class NatsLink : public Link, QuestionTracker::Transport {
     reply_prefix_ = direct_prefix_;
     set_route(reply_prefix_, "by");
     server_ = std::make_unique<ServerConnection>(
-        options, [this] { questions_.look(now_ns()); }, QuestionTracker::look_every_ns);
+        options, [this] { run_periodic_tasks(); }, QuestionTracker::look_every_ns);
     const auto on_message = [this](const Incoming& incoming) { receive(incoming); };
     server_->listen(direct_prefix_ + ">", nullptr, By::reader, on_message);
     server_->listen(reply_prefix_ + ">", nullptr, By::library, on_message);
   }
 
-  void stop() override { server_->stop(); }
+  void stop() override {
+    server_->stop();
+    report_undelivered();
+  }
 
   void carry(std::unique_ptr<TicketMessage> message) override {
     const Kind kind = kind_of(*message);
@@ -81,11 +88,10 @@ class NatsLink : public Link, QuestionTracker::Transport {
     remember_sender(message->from);
     if (kind == Kind::message) {
       const std::string reply = message->from == nobody
-                                    ? ""
+                                    ? reply_prefix_ + no_sender_word
                                     : reply_prefix_ + std::to_string(message->from) + "." + std::to_string(message->to);
       if (is_direct) subject.pop_back();
-      server_->publish(subject, reply, static_cast<TextMessage&>(*message).body);
-      return;
+      return server_->send(subject, reply, static_cast<TextMessage&>(*message).body);
     }
     std::unique_ptr<Question> question(static_cast<Question*>(message.release()));
     if (is_direct) {
@@ -169,6 +175,19 @@ class NatsLink : public Link, QuestionTracker::Transport {
     const ServerConnection::Subscriber *messages = nullptr, *discovery = nullptr;
   };
 
+  void run_periodic_tasks() {
+    const std::uint64_t now = now_ns();
+    questions_.look(now);
+    if (undelivered_ == 0 || now < next_report_ns_) return;
+    next_report_ns_ = now + report_interval_ns;
+    report_undelivered();
+  }
+  void report_undelivered() {
+    if (const std::uint64_t count = undelivered_.exchange(0); count > 0)
+      server_->tell("messages were dropped, because their recipient has ended or isn't connected to the NATS server: " +
+                    std::to_string(count));
+  }
+
   // These functions implement QuestionTracker::Transport.
   bool ask(const Question& question, const RemoteAgent& recipient) override {
     std::string subject = process_prefix(recipient.process) + std::to_string(recipient.agent);
@@ -216,6 +235,8 @@ class NatsLink : public Link, QuestionTracker::Transport {
       if (question.count == 2 && owner.count == 2)
         questions_.is_taken(Address(question.values[0]), question.values[1],
                             {owner.values[0], Address(owner.values[1])});
+    } else if (suffix == no_sender_word) {
+      undelivered_ += has_no_responders;
     } else if (suffix == "alive") {
       if (!incoming.reply().empty()) publish(std::string(incoming.reply()), "");
     } else if (suffix.substr(0, 6) == "alive.") {
@@ -239,7 +260,10 @@ class NatsLink : public Link, QuestionTracker::Transport {
     // A question has 0 as <asked>, followed by the name, which may begin with a digit.
     if (numbers.count == 3 && numbers.values[1] != 0)
       return handle_answer(incoming, Address(numbers.values[1]), agent, numbers.values[2]);
-    if (incoming.is_undelivered()) return;  // No agent waits for an answer.
+    if (incoming.is_undelivered()) {  // No agent waits for an answer.
+      ++undelivered_;
+      return;
+    }
     const std::size_t dot = numbers.count > 1 ? suffix.find('.', suffix.find('.') + 1) : std::string_view::npos;
     const bool is_accepted =
         dot == std::string_view::npos ? is_reachable(agent) : has_name(suffix.substr(dot + 1), agent);
@@ -287,7 +311,7 @@ class NatsLink : public Link, QuestionTracker::Transport {
       ticket = numbers.values[2];
       std::string subject(is_question ? reply.substr(0, reply.rfind('.')) : reply);
       set_route(subject, "at");
-      from = directory_.sender(subject += '.');
+      if (numbers.count > 0) from = directory_.sender(subject += '.');
     } else if (is_question) {
       from = directory_.sender(reply);
     }
@@ -367,6 +391,8 @@ class NatsLink : public Link, QuestionTracker::Transport {
   ProcessId process_id_ = 0;
   std::string direct_prefix_, reply_prefix_;  // The prefixes of this process's two routes.
   std::atomic<std::uint64_t> last_id_{0};
+  std::atomic<std::uint64_t> undelivered_{0};  // The sent messages that nobody took since the last report.
+  std::uint64_t next_report_ns_ = 0;
   std::atomic<bool> keeps_system_running_{false};
   std::mutex mutex_;  // Guards `names_`.
   std::unordered_multimap<std::string, SharedName> names_;

@@ -6,9 +6,10 @@
 //   const Address accounts = remote.address_of("accounts");      // in another
 //   Message answer = co_await self.ask(accounts, "balance of 7", 1s);
 //
-// Messages and questions can be lost when the connection fails; a lost question times out. A Journal loses neither
-// messages nor state. Each machine measures timeouts locally, so clocks needn't be synchronised. In cancelled code,
-// every wait but Journal::save() throws Cancelled (agents/cancel.h).
+// send() throws RemoteError if NATS refuses the message: it's larger than the server's max_payload, or too many wait
+// during an outage. Messages and questions can be lost when the connection fails; RemoteOptions::on_event reports that,
+// and a lost question times out. A Journal loses neither messages nor state. Each machine measures timeouts locally, so
+// clocks needn't be synchronised. In cancelled code, every wait but Journal::save() throws Cancelled (agents/cancel.h).
 //
 // Anyone who can reach the server can reach the agents. Set up a password and TLS (tls://name:password@host) before the
 // server accepts connections from other machines.
@@ -35,8 +36,8 @@ struct RemoteOptions {
   std::string server = "nats://127.0.0.1:4222";
   std::string space = "swarm";  // A namespace. Agents in different spaces can't reach each other.
   Duration connect_within = std::chrono::seconds{2};
-  // Called on any thread when the connection is lost or restored, or a message can't be sent. By default, these events
-  // are written to standard error.
+  // Called on any thread when the connection is lost or restored, or messages can't be sent or are dropped. By default,
+  // these events are written to standard error.
   std::function<void(const std::string&)> on_event = {};
   // A file of CA certificates (PEM) to trust for tls://, besides the system's.
   std::string authorities = {};
@@ -48,8 +49,8 @@ class Link;
 class Remote {
  public:
   // Throws RemoteError if no server responds, or the server is older than 2.2. If the connection is lost later, it's
-  // restored automatically, and messages sent in the meantime are delivered then, unless the server refused the
-  // password.
+  // restored automatically, and up to 8 MiB of messages wait for that. They're dropped if the server refuses the
+  // password, or if their recipient reconnects later.
   explicit Remote(System& system, const RemoteOptions& options = {});
 
   // Publishes the agent under a name, which may contain letters, digits and -_/. If several agents share a name, each

@@ -374,6 +374,87 @@ TEST_F(RemoteAgents, ReportAnOversizedMessage) {
   EXPECT_THAT(event, HasSubstr("2000000 bytes is larger than the 1048576"));
 }
 
+// Collects the calls of RemoteOptions::on_event.
+class EventLog {
+ public:
+  RemoteOptions options_for(const std::string& url) {
+    return {.server = url, .on_event = [this](const std::string& event) {
+              const std::lock_guard lock(mutex_);
+              text_ += event + "\n";
+            }};
+  }
+  // Returns false if the words don't come within a minute.
+  bool wait_for(const std::string& words) const {
+    for (int i = 0; i < 60'000 && text().find(words) == std::string::npos; ++i) std::this_thread::sleep_for(1ms);
+    return text().find(words) != std::string::npos;
+  }
+  std::string text() const {
+    const std::lock_guard lock(mutex_);
+    return text_;
+  }
+
+ private:
+  mutable std::mutex mutex_;
+  std::string text_;
+};
+
+TEST_F(RemoteAgents, ThrowIfASentMessageIsTooLarge) {
+  EventLog events;
+  System here;
+  const Address to = Remote(here, events.options_for(server_->url())).address_of("echo");
+  const std::string large(2'000'000, 'x');
+  const auto is_refused = testing::ThrowsMessage<RemoteError>(HasSubstr("2000000 bytes is larger than the 1048576"));
+  EXPECT_THAT([&] { here.send(to, large); }, is_refused);
+  here.spawn([&](Context& self) -> Agent {
+    EXPECT_THROW(self.send(to, large), RemoteError);
+    co_await self.send_when_room(to, large);
+  });
+  here.run();
+  EXPECT_EQ(here.failed(), 1u);
+}
+
+TEST_F(RemoteAgents, ThrowDuringAnOutageAndCountWhatTheirEndDrops) {
+  EventLog events;
+  int accepted = 0;
+  {
+    System here;
+    const Address to = Remote(here, events.options_for(server_->url())).address_of("echo");
+    server_->kill();
+    ASSERT_TRUE(events.wait_for("is lost"));
+    const auto flood = [&] {
+      for (; accepted < 20; ++accepted) here.send(to, std::string(1'000'000, 'x'));
+    };
+    EXPECT_THAT(flood, testing::ThrowsMessage<RemoteError>(HasSubstr("the NATS server is away")));
+  }
+  EXPECT_EQ(accepted, 9);
+  EXPECT_THAT(events.text(), HasSubstr("dropped while they waited for the NATS server: 9\n"));
+}
+
+TEST_F(RemoteAgents, ReportMessagesThatNobodyTakes) {
+  for (const bool is_from_agent : {false, true}) {
+    EventLog events;
+    System here;
+    const Address to = Remote(here, events.options_for(server_->url())).address_of("unknown");
+    if (is_from_agent) {
+      here.spawn([to](Context& self) -> Agent { co_await self.send(to, "hello"); });
+    } else {
+      here.send(to, "hello");
+    }
+    EXPECT_TRUE(events.wait_for("isn't connected to the NATS server: 1\n")) << is_from_agent;
+  }
+}
+
+TEST_F(RemoteAgents, ReportThatTheirLastMessagesMayBeLost) {
+  EventLog events;
+  {
+    System here;
+    const Address to = Remote(here, events.options_for(server_->url())).address_of("echo");
+    server_->freeze();
+    here.send(to, "hello");
+  }
+  EXPECT_THAT(events.text(), testing::ContainsRegex("may be lost|were dropped|may be messages"));
+}
+
 TEST_F(RemoteAgents, FailTheQuestionIfTheAnswerIsTooLarge) {
   System here, there;
   const Remote remote = join(here);
@@ -419,6 +500,22 @@ TEST(RemoteProblems, ReportsAnUnreachableServer) {
             "no NATS server answers at nats://" + endpoint + "; start one by: nats-server -a 127.0.0.1 -js");
   EXPECT_THAT(connection_error({.server = "no address at all"}), HasSubstr("no address at all"));
   EXPECT_THAT(connection_error({.server = ""}), HasSubstr("NATS server"));
+}
+
+// Each half of a password begins with the mark, so that a part of one is found, too.
+TEST(RemoteProblems, ShowNoPartOfAPassword) {
+  if (!LocalServer::is_installed()) GTEST_SKIP() << "the package nats-server is missing";
+  const LocalServer server(LocalServer::Storage::none, {"--user", "ann", "--pass", "right"});
+  const std::string host = server.url().substr(7);
+  for (const char* sign : {"", ",", "@", "/", "?", "#", ":", " ", "://", ",,"}) {
+    const std::string secret = std::string("zq9") + sign + "zq9", login = "ann:" + secret + "@" + host;
+    for (const std::string& list :
+         {"nats://" + login, "tls://" + login, login, "nats://" + login + ", nats://" + login}) {
+      const std::string error = connection_error({.server = list});
+      EXPECT_THAT(error, testing::AllOf(HasSubstr(host), testing::Not(HasSubstr("zq9")))) << list;
+    }
+  }
+  EXPECT_THAT(connection_error({.server = server.url() + "?token=zq9"}), testing::Not(HasSubstr("zq9")));
 }
 
 TEST(RemoteProblems, RejectsAServerWithoutTls) {

@@ -3,6 +3,16 @@
 #include <algorithm>
 
 namespace workloads::agents {
+namespace {
+
+// Returns the length of a scheme such as nats:// at the start of the URL, or 0.
+std::size_t scheme_size(const std::string& url) {
+  const std::size_t end = url.find("://");
+  const bool is_scheme = end != std::string::npos && url.find_first_of(":@") == end;
+  return is_scheme ? end + 3 : 0;
+}
+
+}  // namespace
 
 std::vector<std::string> split_servers(const std::string& list) {
   std::vector<std::string> servers;
@@ -23,13 +33,22 @@ bool wants_tls(const std::string& list) {
   });
 }
 
+// The NATS library doesn't export its parser, which takes everything before the last @ for credentials.
 std::string without_credentials(const std::string& list) {
+  // A comma may be part of a password, so only one that a scheme follows certainly begins another URL.
+  std::vector<std::string> urls;
+  for (const std::string& piece : split_servers(list)) {
+    if (urls.empty() || scheme_size(piece) > 0) {
+      urls.push_back(piece);
+    } else {
+      urls.back() += "," + piece;
+    }
+  }
   std::string text;
-  for (std::string server : split_servers(list)) {
-    const std::size_t scheme = server.find("://"), from = scheme == std::string::npos ? 0 : scheme + 3;
-    if (const std::size_t at = server.rfind('@'); at != std::string::npos && at >= from)
-      server.erase(from, at + 1 - from);
-    text += (text.empty() ? "" : ",") + server;
+  for (const std::string& url : urls) {
+    const std::size_t scheme = scheme_size(url), at = url.rfind('@');
+    const std::string rest = url.substr(at == std::string::npos ? scheme : at + 1);
+    text += (text.empty() ? "" : ",") + url.substr(0, scheme) + rest.substr(0, rest.find_first_of("?#"));
   }
   return text;
 }

@@ -11,7 +11,7 @@ std::vector<std::string> split_servers(const std::string& list);
 // Returns whether any URL has tls://. The NATS library treats tls:// like nats://, and would send the password
 // unprotected.
 bool wants_tls(const std::string& list);
-// Returns the list without user names and passwords, for use in messages.
+// Returns the list without user names, passwords and queries, for use in messages.
 std::string without_credentials(const std::string& list);
 
 }  // namespace workloads::agents

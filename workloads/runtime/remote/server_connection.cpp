@@ -109,6 +109,7 @@ class ServerConnection::Library {
 
   void stop() {
     if (is_stopped_.exchange(true)) return;
+    deliver_last_messages();
     {
       const std::lock_guard lock(gate_->mutex);
       gate_->library = nullptr;
@@ -153,8 +154,9 @@ class ServerConnection::Library {
     }
   }
 
-  bool publish(const std::string& subject, std::string_view reply, std::string_view body,
-               const std::vector<Header>& headers) {
+  // Returns why the message can't be sent, or nothing if the library has taken it.
+  std::optional<std::string> publish(const std::string& subject, std::string_view reply, std::string_view body,
+                                     const std::vector<Header>& headers) {
     const std::string reply_subject(reply);
     const char* const reply_or_null = reply_subject.empty() ? nullptr : reply_subject.c_str();
     natsStatus status = NATS_OK;
@@ -174,15 +176,16 @@ class ServerConnection::Library {
       }
       if (status == NATS_OK) status = write([&] { return natsConnection_PublishMsg(connection_, raw); });
     }
-    if (status == NATS_OK) return true;
-    if (status == NATS_MAX_PAYLOAD) {
-      report_event("a message of " + std::to_string(body.size()) + " bytes is larger than the " +
-                   std::to_string(max_body_bytes()) +
-                   " that the NATS server takes; its setting max_payload says how many");
-    } else {
-      report_event("a message could not be sent by NATS: " + std::string(natsStatus_GetText(status)));
-    }
-    return false;
+    if (status == NATS_OK) return std::nullopt;
+    const std::string refusal = describe_refusal(status, body.size());
+    report_event(refusal);
+    return refusal;
+  }
+
+  void send(const std::string& subject, std::string_view reply, std::string_view body) {
+    if (const std::optional<std::string> refusal = publish(subject, reply, body, {})) throw RemoteError(*refusal);
+    if (!has_sent_.load(std::memory_order_relaxed)) has_sent_ = true;
+    if (natsConnection_IsReconnecting(connection_)) ++waiting_messages_;
   }
 
   void flush() { natsConnection_FlushTimeout(connection_, timeout_ms()); }
@@ -202,6 +205,36 @@ class ServerConnection::Library {
     std::shared_ptr<Gate> gate;
     Handler handler;
   };
+
+  std::string describe_refusal(natsStatus status, std::size_t bytes) const {
+    switch (status) {
+      case NATS_MAX_PAYLOAD:
+        return "a message of " + std::to_string(bytes) + " bytes is larger than the " +
+               std::to_string(max_body_bytes()) + " that the NATS server takes; its setting max_payload says how many";
+      case NATS_INSUFFICIENT_BUFFER:
+        return "a message could not be sent, because the NATS server is away, and 8 MiB already wait for it; send it "
+               "again later, or use a Journal";
+      case NATS_CONNECTION_CLOSED:
+        return "a message could not be sent, because the NATS server refuses the connection; check the name and the "
+               "password";
+      default:
+        return "a message could not be sent by NATS: " + std::string(natsStatus_GetText(status));
+    }
+  }
+
+  // Closing the connection discards what the library still holds.
+  void deliver_last_messages() {
+    const bool may_hold_messages =
+        natsConnection_Status(connection_) == NATS_CONN_STATUS_CONNECTED ? has_sent_.load() : waiting_messages_ > 0;
+    if (!may_hold_messages || natsConnection_FlushTimeout(connection_, timeout_ms()) == NATS_OK) return;
+    if (waiting_messages_ > 0) return report_waiting_messages_as_dropped();
+    report_event("the NATS server didn't confirm the last messages before the system ended, so they may be lost");
+  }
+
+  void report_waiting_messages_as_dropped() {
+    if (const std::uint64_t count = waiting_messages_.exchange(0); count > 0)
+      report_event("messages were dropped while they waited for the NATS server: " + std::to_string(count));
+  }
 
   void connect() {
     natsOptions* raw = nullptr;
@@ -365,15 +398,23 @@ class ServerConnection::Library {
                            " is " + what);
     });
   }
-  static void on_lost(natsConnection*, void* gate) { report_connection(gate, "lost; trying again until it is back"); }
-  static void on_reconnected(natsConnection*, void* gate) { report_connection(gate, "back"); }
+  static void on_lost(natsConnection*, void* gate) {
+    report_connection(gate, "lost, and so may be messages that were on their way; trying again until it is back");
+  }
+  static void on_reconnected(natsConnection*, void* gate) {
+    with_library(gate, [](Library& library) { library.waiting_messages_ = 0; });
+    report_connection(gate, "back");
+  }
   static void on_error(natsConnection*, natsSubscription*, natsStatus status, void* gate) {
     with_library(
         gate, [status](Library& library) { library.report_event(std::string("NATS: ") + natsStatus_GetText(status)); });
   }
   static void on_closed(natsConnection*, void* gate) {
     report_connection(gate, "closed, because the server refuses it; trying again every second");
-    with_library(gate, [](Library& library) { library.is_closed_ = true; });
+    with_library(gate, [](Library& library) {
+      library.report_waiting_messages_as_dropped();
+      library.is_closed_ = true;
+    });
     delete static_cast<std::shared_ptr<Gate>*>(gate);
   }
   static void on_complete(void* context) { delete static_cast<HandlerClosure*>(context); }
@@ -393,7 +434,9 @@ class ServerConnection::Library {
   const std::function<void()> poll_;
   const std::shared_ptr<Gate> gate_;
   std::atomic<bool> is_closed_{false}, is_stopped_{false};
-  std::uint64_t next_reconnect_ns_ = 0;  // When to try reconnecting.
+  std::atomic<bool> has_sent_{false};
+  std::atomic<std::uint64_t> waiting_messages_{0};  // Those that send() has accepted during the current outage.
+  std::uint64_t next_reconnect_ns_ = 0;             // When to try reconnecting.
   std::mutex connect_mutex_;
   std::vector<natsConnection*> connections_;  // Includes closed ones, which a thread may still be using.
   std::atomic<natsConnection*> connection_{nullptr};
@@ -422,7 +465,11 @@ void ServerConnection::close(const Subscriber* subscriber) {
 
 bool ServerConnection::publish(const std::string& subject, std::string_view reply, std::string_view body,
                                const std::vector<Header>& headers) {
-  return library_->publish(subject, reply, body, headers);
+  return !library_->publish(subject, reply, body, headers).has_value();
+}
+
+void ServerConnection::send(const std::string& subject, std::string_view reply, std::string_view body) {
+  library_->send(subject, reply, body);
 }
 
 void ServerConnection::refuse(const std::string& reply, bool was_delivered) {

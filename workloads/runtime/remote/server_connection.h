@@ -39,7 +39,8 @@ class ServerConnection {
   // Throws RemoteError. Calls `poll` periodically.
   ServerConnection(const RemoteOptions& options, std::function<void()> poll, std::uint64_t poll_interval_ns);
   ~ServerConnection();
-  // After this, no handler is called.
+  // Waits up to RemoteOptions::connect_within for the server to take the messages of send(). After this, no handler is
+  // called.
   void stop();
   ServerConnection(const ServerConnection&) = delete;
 
@@ -57,6 +58,9 @@ class ServerConnection {
   // Returns false if the message can't be sent. The reason is reported to RemoteOptions::on_event.
   bool publish(const std::string& subject, std::string_view reply, std::string_view body,
                const std::vector<Header>& headers = {});
+  // Publishes an agent's message, for which nobody awaits an answer. Throws RemoteError if it can't be sent. If it's
+  // lost later, while it waits for the connection, that's reported to RemoteOptions::on_event.
+  void send(const std::string& subject, std::string_view reply, std::string_view body);
   // Replies that there will be no answer. `was_delivered` is whether an agent received the question.
   void refuse(const std::string& reply, bool was_delivered);
   // Returns when the server has received everything, or after RemoteOptions::connect_within.
