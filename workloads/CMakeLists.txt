@@ -90,8 +90,9 @@ if(NOT EMSCRIPTEN)
   unoptimised(workloads_old_paths)
 
   # runtime/js/agent_bank.test.mjs runs its generated programs on the C++ agents with this.
-  add_executable(bank_driver runtime/agents/bank_driver/main.cpp)
-  target_link_libraries(bank_driver PRIVATE agents nlohmann_json::nlohmann_json)
+  add_executable(bank_driver runtime/bank_driver/main.cpp)
+  target_link_libraries(bank_driver PRIVATE ${remote} agents nlohmann_json::nlohmann_json)
+  target_compile_definitions(bank_driver PRIVATE BANK_HAS_NATS=$<BOOL:${remote}>)
   unoptimised(bank_driver)
 
   if(remote)  # what happens where one of several processes is killed

@@ -2,7 +2,7 @@
 // The seed fixes the programs, but not the threads' interleaving. BANK_SEED and BANK_PROGRAMS select another or a longer run, and
 // BANK_PACKAGE another version's node.mjs.
 import assert from "node:assert/strict";
-import {execFileSync} from "node:child_process";
+import {execFileSync, spawnSync} from "node:child_process";
 import {existsSync, readFileSync} from "node:fs";
 import {test} from "node:test";
 import {fileURLToPath} from "node:url";
@@ -10,8 +10,8 @@ import {fileURLToPath} from "node:url";
 import fc from "fast-check";
 
 import {audit} from "./fixture/bank/audit.mjs";
-import {programs} from "./fixture/bank/programs.mjs";
-import {Counter} from "./fixture/bank/record.mjs";
+import {programs, programsWithNats} from "./fixture/bank/programs.mjs";
+import {Counter, Status} from "./fixture/bank/record.mjs";
 import {runProgram} from "./fixture/bank/run.mjs";
 import {openBrowser, serveFolder, skip as whyNoBrowser} from "./fixture/static_server.mjs";
 import {packageUrl} from "./fixture/with_agents.mjs";
@@ -61,5 +61,18 @@ test(`the bank's books are right in Chromium (seed ${seed})`, {skip: whyNoBrowse
   await assertNoFaults(t, inPage, Math.ceil(count / 5), programs("browser", false));
 });
 
-test(`the bank's books are right in C++ (seed ${seed})`, {skip: !existsSync(driver) && "bank_driver is not built: scripts/build release"}, (t) =>
-  assertNoFaults(t, (program) => JSON.parse(execFileSync(driver, {input: JSON.stringify(program), timeout: 120_000})), 2 * count, programs("c++", false)));
+const inCpp = (program) => JSON.parse(execFileSync(driver, {input: JSON.stringify(program), timeout: 120_000}));
+const whyNoDriver = !existsSync(driver) && "bank_driver is not built: scripts/build release";
+const whyNoNats = whyNoDriver || (spawnSync(driver, ["--has-nats"]).status !== 0 && "the package nats-server is missing");
+
+test(`the bank's books are right in C++ (seed ${seed})`, {skip: whyNoDriver}, (t) => assertNoFaults(t, inCpp, 2 * count, programs("c++", false)));
+
+test(`the bank's books are right while NATS refuses payments (seed ${seed})`, {skip: whyNoNats}, async (t) => {
+  const refusedSizes = new Set();
+  await assertNoFaults(t, (program) => {
+    const outcome = inCpp(program);
+    for (const {id, how, size} of program.payments) if (how === "sendRemote" && outcome.record.status[id] === Status.refused) refusedSizes.add(size);
+    return outcome;
+  }, Math.max(20, Math.ceil(count / 2)), programsWithNats);
+  assert.ok(refusedSizes.has(2_000_000) && refusedSizes.has(1_000_000), "the programs lack a message that's too large, or a long outage");
+});

@@ -26,7 +26,7 @@ export const Frame = {
  * @typedef {(...frame: FrameValues) => void} FrameHandler
  * @typedef {(batch: unknown[], transfer: Transferable[]) => boolean | void} Post returns false if the receiver has died
  * @typedef {(type: number, agent: number, id: number, value: number) => boolean} WriteNumber delivers a frame without a batch, if it can
- * @typedef {Pick<Channel, "send" | "write" | "writeNow" | "control" | "shareCounter" | "free" | "flush" | "lastMessageId">} ChannelLike
+ * @typedef {Pick<Channel, "send" | "write" | "writeNow" | "control" | "shareCounter" | "free" | "flush" | "lastMessageId" | "postedCount">} ChannelLike
  * @typedef {{key: number, memory: Int32Array, unreported: number}} FreedCount
  */
 
@@ -116,6 +116,8 @@ export class Channel {
   /** Whether the batch has a send or an ask. */
   hasMessages = false;
   lastMessageId = 0;
+  /** The number of calls of send(). */
+  postedCount = 0;
 
   /** @param {Post} post @param {WriteNumber | null} writeNumber */
   constructor(post, writeNumber = null) {
@@ -157,6 +159,7 @@ export class Channel {
 
   /** @param {import("./agent_room.mjs").Room} room @param {number} id @param {unknown} value @param {Transferable[] | null} transfer @param {number} bytes */
   send({agent}, id, value, transfer, bytes) {
+    ++this.postedCount;
     if (transfer !== null) {
       this.transfer(transfer);
       this.#transferOf.set(id, transfer);

@@ -44,6 +44,7 @@ const maxSpareMessages = 256;
 class LocalChannel {
   #host;
   lastMessageId = 0;
+  postedCount = 0;
 
   /** @param {AgentHost} host */
   constructor(host) { this.#host = host; }
@@ -115,6 +116,7 @@ export class AgentHost {
       ++this.#received;
       if (id > sender.lastReceivedId) sender.lastReceivedId = id;
       if (type === Frame.ask) sender.asks.set(id, message);
+      else ++sender.receivedCount;
       if (!options.isParked) return this.#admit(message);
       this.#parked.push(message);
       this.#deadlocks.follow(message);
@@ -236,16 +238,18 @@ export class AgentHost {
     this.toMain.control({kind: "exit", state});
   }
 
-  /** Stops all agents, and aborts their signals. Returns whether any of them may be cleaning up. @param {Error} reason */
+  /** Stops all agents, and aborts their signals. Returns whether any of them may be cleaning up, and the messages that are left. @param {Error} reason */
   close(reason) {
     const runners = [...this.agents.values()], hasListeners = runners.some((runner) => runner.hasSignalListeners);
     this.peers.disconnect();
     this.ordering.discard();
     if (this.flags.isClosing) while (this.flags.pendingRemovals > 0) this.flags.onRemoval();
-    this.outbox.reject([...this.outbox.requests.values()], reason);
-    for (const runner of runners) runner.stop(reason);
+    const {routes, held} = this.outbox.close(reason, this.peers.all.map(({name}) => name));
     for (const agent of this.agents.keys()) this.recovery.forget(agent);
-    return hasListeners;
+    const unfinished = runners.reduce((sum, runner) => sum + runner.countUnfinished(), held);
+    const received = new Map([this.main, ...this.peers.all].map(({name, receivedCount}) => [name, receivedCount]));
+    for (const runner of runners) runner.stop(reason);
+    return {hasListeners, counts: {unfinished, routes, received}};
   }
 
   /** Gives back the room and the bytes of a message that will never begin. @param {Message} message */

@@ -97,7 +97,7 @@ test("stats() has memory, mailboxes and restarts", withAgents({workers: 2}, asyn
     {agent: waiting, kind: "gated", worker: 0, mailbox: 3, restarts: 0}, {agent: failing, kind: "account", worker: 1, mailbox: 0, restarts: 1},
   ]);
   assert.ok(stats.workers.every(({memory, restarts}) => memory > 1e6 && memory < 50e6 && restarts === 0));
-  await agents.close();
+  await agents.close({drain: false});
   await assert.rejects(agents.stats(), /these agents are closed/);
 }));
 

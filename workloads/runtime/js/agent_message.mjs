@@ -22,6 +22,8 @@ export class Peer {
   asks = new Map();
   /** The id of its newest message that has arrived here. */
   lastReceivedId = 0;
+  /** The number of its sent messages that have arrived here. */
+  receivedCount = 0;
   /** This thread's messages to it, up to this id, can no longer be overtaken (agent_ordering.mjs). */
   lastConfirmedId = 0;
   /** @type {import("./agent_backlog.mjs").Debt} */

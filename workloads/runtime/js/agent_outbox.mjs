@@ -220,6 +220,24 @@ export class Outbox {
   }
 
   /**
+   * Rejects all requests, and returns what agent_close_count.mjs needs to know about the sent messages.
+   * @param {Error} reason @param {string[]} names the workers'
+   */
+  close(reason, names) {
+    const routes = this.#channels.map(({postedCount}, index) => ({name: names[index], posted: postedCount, unread: 0}));
+    ++this.turn;  // What the current turn has pinned may have been read, too.
+    for (const room of this.#rooms.values()) {
+      room.refresh(this.turn);
+      routes[room.worker].unread += Math.max(0, room.used - (this.#limitsAsks ? room.openAsks : 0));
+    }
+    const held = [...this.waiting].filter(({isAccepted}) => isAccepted);
+    for (const request of held) this.#untrack(request);
+    this.reject([...this.requests.values()], reason);
+    this.#drops.report();
+    return {routes, held: held.length};
+  }
+
+  /**
    * Repeats the unanswered asks to a worker that has been restarted, and whose mailboxes are therefore empty.
    * @param {number} index @param {ReturnType<import("./agent_channel.mjs").Channel["close"]>} unsent the messages that never left for the dead worker
    * @param {(request: Request) => Error | null} errorOf returns the error for a request that's rejected instead
@@ -325,7 +343,7 @@ export class Outbox {
   /** Returns a request for a message that send() has accepted. @param {Room} room @param {number} id @param {unknown} copy @param {Transferable[] | null} transfer @param {number} bytes */
   #acceptedMessage(room, id, copy, transfer, bytes) {
     const request = new Request(false, id, room, copy, 0, null);
-    return Object.assign(request, {transfer, bytes, reject: (/** @type {unknown} */ reason) => this.#drops.add(room.agent, reason)});
+    return Object.assign(request, {transfer, bytes, isAccepted: true, reject: (/** @type {unknown} */ reason) => this.#drops.add(room.agent, reason)});
   }
 
   /** Makes a request wait here. @param {Request} request @param {boolean} isFirst whether it goes ahead of those that wait already */

@@ -23,6 +23,8 @@ export class Request {
   hasPreview = false;
   /** Whether a worker has died with this ask. */
   isRepeated = false;
+  /** Whether this is a message for which send() has returned true, so that no caller would hear of its loss. */
+  isAccepted = false;
   /** @type {(value: unknown) => void} */
   resolve = ignore;
   /** @type {(reason: unknown) => void} */

@@ -101,6 +101,13 @@ export class AgentRunner {
   /** Whether anybody can be listening to the signal of the agent, or of its running message. */
   get hasSignalListeners() { return [this.start, this.current].some((message) => message?.cancellation?.controller); }
 
+  /** Returns the number of sent messages that wait in the mailbox, or are being handled. */
+  countUnfinished() {
+    let count = this.current?.ask === null && !this.current.isStart ? 1 : 0;
+    for (let message = this.mailbox.first; message !== null; message = message.next) if (message.ask === null) ++count;
+    return count;
+  }
+
   /** Calls the agent's factory. @param {Message} start @param {Record<string, any>} kinds the script's exports */
   create(start, kinds) {
     const host = this.#host, {agent, value: {name, data}} = start, self = new Self(this, host, start);

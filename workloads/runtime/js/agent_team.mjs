@@ -6,19 +6,22 @@
 // aren't repeated.
 import {SuspectTracker} from "./agent_blame.mjs";
 import {Frame, workerIndexOf} from "./agent_channel.mjs";
+import {droppedAtClose} from "./agent_close_count.mjs";
 import {closedError, decodeError, encodeError, killedWorkerError} from "./agent_errors.mjs";
 import {memoryLimitError} from "./agent_memory.mjs";
 import {Outbox} from "./agent_outbox.mjs";
 import {WorkerRestartPolicy, maxPauseMs} from "./agent_restart_policy.mjs";
 import {Supervisor} from "./agent_supervisor.mjs";
 import {LoadError, WorkerThread} from "./agent_thread.mjs";
-import {timers} from "./agent_timers.mjs";
+import {maxTimerMs, timers} from "./agent_timers.mjs";
 import {DropCounter} from "./agent_undeliverable.mjs";
 import {SharedSteps} from "./shared_steps.mjs";
 
 const firstPollMs = 10, maxPollMs = 50, maxHangCheckMs = 15_000;
 /** New agents avoid a worker that pauses for this long. */
 const longPauseMs = 1000;
+/** With the default `cleanupTimeout`, this fits into the ten seconds that Docker allows after SIGTERM. */
+const defaultDrainMs = 5000;
 
 /**
  * @typedef {import("./index.js").ErrorContext} ErrorContext
@@ -76,7 +79,10 @@ export class Team {
   #closeReason = null;
   /** @type {Promise<unknown> | null} */
   #stopped = null;
-  /** Ends a drain that a plain close() cuts short. */
+  #hasUnlimitedDrain = false;
+  /** Whether the agents were found idle after new messages had been refused. */
+  #isDrained = false;
+  /** Ends a drain that another close() cuts short. */
   #onStop = () => {};
   #stopBegun = new Promise((resolve) => { this.#onStop = () => resolve(null); });
   /** The number of restarts of each worker. @type {number[]} */
@@ -147,10 +153,18 @@ export class Team {
     return {workers: replies.map((reply, index) => ({memory: reply?.memory ?? null, restarts: this.#restarts[index]})), agents: this.#supervisor.stats(replies)};
   }
 
-  /** Stops the workers. With `drain`, it only refuses new messages until the agents have finished their work. */
-  async close(drain = false) {
+  /**
+   * Refuses new messages, gives the agents time to finish their work, and stops the workers.
+   * @param {number} drainMs By default, a drain that has no limit ends now, because that's how a program gives up on it.
+   */
+  async close(drainMs = this.#hasUnlimitedDrain ? 0 : defaultDrainMs) {
     const reason = this.#closeReason ??= closedError();
-    if (drain) await Promise.race([this.#keepAliveUntilIdle(true), this.#stopBegun]);
+    this.#hasUnlimitedDrain ||= drainMs === Infinity;
+    if (drainMs > 0) {
+      const deadlines = drainMs > maxTimerMs ? [] : [timers.sleep(drainMs)];
+      const drained = this.#keepAliveUntilIdle(true).then(() => { this.#isDrained ||= this.#stopped === null; });
+      await Promise.race([drained, this.#stopBegun, ...deadlines]);
+    }
     await this.#stop(reason);
   }
 
@@ -262,9 +276,9 @@ export class Team {
     });
   }
 
-  /** Once the agents are being closed, only their cleaning up is of interest. @param {any} report */
+  /** Once the agents are being closed, only their cleaning up and their dropped messages are of interest. @param {any} report */
   #onReport({source, agent, dropped, error: encoded}) {
-    if (this.#stopped !== null && source !== "cleanup") return;
+    if (this.#stopped !== null && source !== "cleanup" && source !== "undeliverable") return;
     const error = decodeError(encoded);
     this.#report(error, {source, agent, description: reportDescriptions[source](agent, dropped, error), ...(dropped && {dropped})});
   }
@@ -363,14 +377,24 @@ export class Team {
     if (this.#stopped !== null) return this.#stopped;
     this.#closeReason = reason;
     this.#holdProgram();
-    this.#stopped = Promise.all(this.#threads.map(async (thread) => {
-      await thread.close(this.#options.cleanupTimeout);
-      await this.#steps.releaseAll(thread);
-    })).finally(() => this.#keepAlive.port1.close());
+    const closedWorkers = this.#threads.map((thread, index) => this.#closeWorker(thread, index));
+    const {routes, held} = this.#outbox.close(reason, this.#threads.map(({name}) => name));
+    const main = {name: this.#name, counts: {unfinished: held, routes, received: new Map()}, mayBeBusy: false};
+    this.#stopped = Promise.all(closedWorkers).then((workers) => {
+      const loss = droppedAtClose(main, workers), description = "the agents were closed before they had handled all sent messages";
+      if (loss !== null) this.#report(loss.error, {source: "close", agent: undefined, description, dropped: loss.dropped});
+    }).finally(() => this.#keepAlive.port1.close());
     this.#onStop();
     this.#readyCallbacks?.reject(reason);
     this.#supervisor.close(reason);
-    this.#outbox.reject([...this.#outbox.requests.values()], reason);
     return this.#stopped;
+  }
+
+  /** @param {WorkerThread} thread @param {number} index @returns {Promise<import("./agent_close_count.mjs").ThreadAtClose>} */
+  async #closeWorker(thread, index) {
+    const mayBeBusy = !this.#isDrained && thread.isReady && this.#supervisor.hasAgentsOn(index);
+    await thread.close(this.#options.cleanupTimeout);
+    await this.#steps.releaseAll(thread);
+    return {name: thread.name, counts: thread.counts, mayBeBusy};
   }
 }

@@ -10,6 +10,7 @@ import {WorkerFlags} from "./agent_worker_flags.mjs";
 
 const minStartTimeoutMs = 60_000;  // A worker gets at least this long to load its script.
 const statsTimeoutMs = 1000;
+const countsTimeoutMs = 1000;  // A worker whose agents don't clean up gets this long to end its turn, and to count its messages.
 
 /**
  * @typedef {object} WorkerHandle
@@ -48,11 +49,14 @@ export class WorkerThread {
   exitState = null;
   /** The reason for the worker's death, if the worker has announced it. @type {Error | null} */
   exitReason = null;
+  /** The messages that the worker had left when it was closed. @type {import("./agent_close_count.mjs").MessageCounts | null} */
+  counts = null;
   /** @type {WorkerHandle | null} */
   #worker = null;
   #isStopped = false;
   /** This is set while the worker's agents clean up. @type {((lingers: boolean) => void) | null} */
   #onClosed = null;
+  #onCounted = () => {};
   #silentChecks = 0;
   /** @type {((activity: number | null) => void)[]} */
   #statusCallbacks = [];
@@ -88,6 +92,10 @@ export class WorkerThread {
         if (reader.read(message)) return;
         if (message?.kind === "hello") worker.post({kind: "begin", script, options: {...options, flags: this.flags.memory}});
         if (message?.kind === "failed to begin") onExit(new LoadError(decodeError(message.error)));
+        if (message?.kind === "counts") {
+          this.counts = message.counts;
+          this.#onCounted();
+        }
         if (message?.kind === "closed") this.#onClosed?.(message.lingers);
         if (message?.kind === "steps") listener.onStepsCall(message).then((reply) => worker.post(reply));
         if (message?.kind === "ready") {
@@ -156,12 +164,14 @@ export class WorkerThread {
   /** Aborts the agents' signals, and gives them time to clean up before it stops the worker. @param {number} timeoutMs */
   async close(timeoutMs) {
     const worker = this.#worker;
-    if (worker === null || !this.isReady || this.#isStopped || timeoutMs === 0 || !this.flags.mayUseSignals) return this.stop();
-    const timeout = timers.sleep(timeoutMs), closed = new Promise((resolve) => { this.#onClosed = resolve; });
+    if (worker === null || !this.isReady || this.#isStopped) return this.stop();
+    const cleansUp = timeoutMs > 0 && this.flags.mayUseSignals, timeout = timers.sleep(cleansUp ? timeoutMs : 0);
+    const closed = new Promise((resolve) => { this.#onClosed = resolve; }), counted = new Promise((resolve) => { this.#onCounted = () => resolve(null); });
     this.flags.announceClosing();
     worker.post({kind: "close"});
+    await Promise.race([counted, closed, timers.sleep(countsTimeoutMs)]);
     // A browser can't tell when the agents have finished, so their worker gets all of its time, but in the background.
-    if (await Promise.race([closed, timeout]) === true) {
+    if (cleansUp && await Promise.race([closed, timeout]) === true) {
       this.#worker = null;
       timeout.then(() => worker.stop());
     }

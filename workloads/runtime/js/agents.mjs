@@ -64,6 +64,17 @@ function validatedPlace(options, workers) {
   return {worker, near};
 }
 
+/** Returns the milliseconds for which close() lets the agents work, or undefined for the default. @param {any} options */
+function drainMsOf(options) {
+  // Programs pass close() as a callback, for example to process.on("SIGINT"), so only a plain object counts as options.
+  if (options?.constructor !== Object) return undefined;
+  assertOptions(options, ["drain"], "options");
+  const {drain} = options;
+  if (typeof drain === "boolean") return drain ? Infinity : 0;
+  if (drain !== undefined && !(typeof drain === "number" && drain >= 0)) throw new RangeError(`drain: ${String(drain)}; want milliseconds from 0 up, true or false`);
+  return drain;
+}
+
 const finalizer = new FinalizationRegistry((/** @type {Team} */ team) => team.closeWhenIdle());
 
 class Agents {
@@ -75,7 +86,7 @@ class Agents {
     try {
       await team.ready();
     } catch (problem) {
-      team.close();
+      team.close(0);
       throw problem;
     }
     return new Agents(team);
@@ -121,11 +132,9 @@ class Agents {
 
   /** @param {any} [options] */
   async close(options) {
-    // Programs pass close() as a callback, for example to process.on("SIGINT"), so only a plain object counts as options.
-    const hasOptions = options?.constructor === Object;
-    if (hasOptions) assertOptions(options, ["drain"], "options");
+    const drainMs = drainMsOf(options);
     finalizer.unregister(this);
-    await this.#team.close(hasOptions && Boolean(options.drain));
+    await this.#team.close(drainMs);
   }
 
   [Symbol.asyncDispose ?? Symbol.for("Symbol.asyncDispose")]() { return this.close(); }

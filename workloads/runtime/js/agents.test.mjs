@@ -14,7 +14,7 @@ const withAgents = (plan, work) => async () => {
   try {
     await work(agents);
   } finally {
-    await agents.close();
+    await agents.close({drain: false});
   }
 };
 

@@ -220,17 +220,18 @@ export interface ErrorContext {
    * - "worker": a worker died, hung, or couldn't load the script again. It's restarted with all its agents.
    * - "undeliverable": sent messages were dropped, because their agent is retired, stopped or unknown, or they exceed `memoryLimit`. Of a
    *   stream to a retired or unknown agent, only the first is reported.
+   * - "close": close() stopped the agents before they had finished all sent messages. This comes once, before close() resolves.
    * - "save": a state was nested too deeply to be copied. The earlier state stays.
    * - "unhandledRejection", "cancelledHandler", "memoryPressure" and "cleanup" have no consequences: a promise that nothing awaited was rejected,
    *   a handler threw after its ask was cancelled, the listener for memory pressure threw, or an agent threw after close().
    */
   source: "handler" | "handlerTimeout" | "cancelledHandler" | "start" | "unhandledRejection" | "undeliverable" | "save" | "memoryPressure" | "worker"
-    | "cleanup";
-  /** It's undefined for the sources "unhandledRejection", "worker" and "cleanup". */
+    | "cleanup" | "close";
+  /** It's undefined for the sources "unhandledRejection", "worker", "cleanup" and "close". */
   agent: number | undefined;
   /** A sentence about what happened, and what was done about it. */
   description: string;
-  /** For the source "undeliverable", the number of sent messages that were dropped since the last report. */
+  /** For the sources "undeliverable" and "close", the number of sent messages that were dropped since the last report. */
   dropped?: number;
 }
 
@@ -282,8 +283,12 @@ export interface Agents extends AsyncDisposable {
   retire(agent: number): boolean;
   /** Returns the state of each worker and agent. It waits a second at most for a worker that's busy. */
   stats(): Promise<AgentsStats>;
-  /** Rejects all unanswered messages, aborts the agents' signals, lets them clean up, and stops the workers. With `drain`, the agents first finish all their messages. */
-  close(options?: {drain?: boolean}): Promise<void>;
+  /**
+   * Refuses new messages, and lets the agents finish theirs for `drain` milliseconds. Default: 5000; `true` is no limit, and `false` is 0.
+   * Then it rejects unanswered asks, reports the number of dropped messages to `onError`, aborts the agents' signals, lets them clean up, and
+   * stops the workers. A call without `drain` ends a drain that has no limit at once.
+   */
+  close(options?: {drain?: number | boolean}): Promise<void>;
 }
 
 declare const handler: unique symbol;

@@ -31,7 +31,7 @@ class Multiplier {
     try {
       return new Multiplier(job, team, await Promise.all(Array.from({length: threads}, (_, worker) => team.spawn("multiplier", job, {worker}))));
     } catch (problem) {
-      team.close();
+      team.close(0);
       throw problem;
     }
   }
@@ -64,7 +64,7 @@ class Multiplier {
     }
   }
 
-  close() { return this.#team.close(); }
+  close() { return this.#team.close(0); }
 
   [Symbol.asyncDispose ?? Symbol.for("Symbol.asyncDispose")]() { return this.close(); }
 }

@@ -157,7 +157,7 @@ test("close() aborts the agents' signals in a page, too", {skip}, async () => {
     });
     agents.send(await agents.spawn("evaluator"), {code: String(waitForAbort)});
     await agents.ask(await agents.spawn("recorder"), "list");
-    await agents.close();
+    await agents.close({drain: false});
     return farewell;
   });
   assert.equal(got, "these agents are closed");

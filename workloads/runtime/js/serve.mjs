@@ -66,7 +66,9 @@ export function serveAgents(platform, kinds = null) {
     isClosed = true;
     fromMain?.close();
     platform.catchExceptions(reportUncaught);  // One agent's failure must not end its neighbours' cleaning up.
-    if (agents.close(closedError())) platform.awaitCleanup();
+    const {hasListeners, counts} = agents.close(closedError());
+    post({kind: "counts", counts});
+    if (hasListeners) platform.awaitCleanup();
     else post({kind: "closed", lingers: false});
   }
 

@@ -1,5 +1,5 @@
 // Runs one program of the bank (workloads/runtime/js/fixture/bank/) on the C++ agents. It reads the program as JSON,
-// and prints the record that audit.mjs judges.
+// and prints the record that audit.mjs judges. With --has-nats, it only exits with 0 if it can run remote payments.
 //
 // A C++ worker can't die, so a crash is an exception in the agent, which restarts it. The request then fails. Transfers
 // send it again, as the manual advises, with the payment's id as the key.
@@ -14,6 +14,7 @@
 #include "workloads/runtime/agents/first_of.h"
 #include "workloads/runtime/agents/system.h"
 #include "workloads/runtime/agents/when_all.h"
+#include "workloads/runtime/bank_driver/branch_office.h"
 #include "workloads/runtime/testing.h"
 
 namespace {
@@ -161,12 +162,40 @@ void unblock(Bank& bank) {
   bank.at("counters", gate).notify_all();
 }
 
+#if BANK_HAS_NATS
+bool has_nats() { return LocalServer::is_installed(); }
+
+// Sends payments through NATS, each padded to its size, and hands those that arrive to their accounts.
+void pay_remotely(System& system, Bank& bank, const json& step) {
+  BranchOffice branch;
+  if (step["hasOutage"]) branch.stop_server();
+  for (const json& payment : step["payments"]) {
+    std::string body = payment.dump();
+    body.resize(std::max(body.size(), payment["size"].get<std::size_t>()), ' ');
+    bank.at("madeAt", payment["id"]) = bank.tick();
+    bank.at("status", payment["id"]) = branch.send(body) ? sent : refused;
+  }
+  unblock(bank);
+  for (const std::string& body : branch.collect()) {
+    const json payment = json::parse(body);
+    system.run();  // This makes room in the account's mailbox.
+    system.send(bank.addresses[payment["to"].get<std::size_t>()], payment.dump());
+  }
+}
+#else
+bool has_nats() { return false; }
+void pay_remotely(System&, Bank&, const json&) {
+  throw std::runtime_error("this program needs libnats-dev; install it");
+}
+#endif
+
 // Hands a step to its party. The agent `teller` stands for the main thread, which can't make several asks at once here.
 void perform(System& system, Bank& bank, json step, Address teller) {
   const std::string kind = step["kind"];
   if (kind == "unblock" || kind == "settle") unblock(bank);
   if (kind == "settle") system.run();
   if (kind == "pause") std::this_thread::sleep_for(1ms);
+  if (kind == "remote") pay_remotely(system, bank, step);
   if (!step.contains("party")) return;
   const int party = step["party"];
   if (kind == "retire") {
@@ -185,7 +214,8 @@ void perform(System& system, Bank& bank, json step, Address teller) {
 
 }  // namespace
 
-int main() {
+int main(int count, char** arguments) {
+  if (count == 2 && std::string_view(arguments[1]) == "--has-nats") return has_nats() ? 0 : 1;
   Bank bank(json::parse(std::cin));
   const json& program = bank.program;
   const workloads::TemporaryFolder folder;
