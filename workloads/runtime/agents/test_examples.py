@@ -130,7 +130,7 @@ class Unauthorised(Model):
 def test_a_program_fails_with_its_agent(tmp_path):
     server = ThreadingHTTPServer(("127.0.0.1", 0), Unauthorised)
     threading.Thread(target=server.serve_forever, daemon=True).start()
-    for url, reason in ((f"http://127.0.0.1:{server.server_port}/v1", "no such key"), ("127.0.0.1", "ModelOptions::url is https://")):
+    for url, reason in ((f"http://127.0.0.1:{server.server_port}/v1", "no such key"), ("127.0.0.1", "url isn't valid; an address begins with http")):
         result = subprocess.run([BUILD / "example_tea_shop", url, "?"], cwd=tmp_path, capture_output=True, text=True, timeout=60)
         assert result.returncode == 1 and reason in result.stderr and result.stderr.count("\n") == 1, result.stderr
     server.shutdown()

@@ -225,7 +225,7 @@ export class Outbox {
    */
   close(reason, names) {
     const routes = this.#channels.map(({postedCount}, index) => ({name: names[index], posted: postedCount, unread: 0}));
-    ++this.turn;  // What the current turn has pinned may have been read, too.
+    ++this.turn;  // The messages that the current turn has pinned may have been read, too.
     for (const room of this.#rooms.values()) {
       room.refresh(this.turn);
       routes[room.worker].unread += Math.max(0, room.used - (this.#limitsAsks ? room.openAsks : 0));

@@ -2,8 +2,10 @@
 import assert from "node:assert/strict";
 import {spawn} from "node:child_process";
 import {once} from "node:events";
-import {existsSync, mkdtempSync, rmSync, writeFileSync} from "node:fs";
+import {existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from "node:fs";
+import files from "node:fs/promises";
 import {createServer} from "node:http";
+import {syncBuiltinESMExports} from "node:module";
 import {tmpdir} from "node:os";
 import {join} from "node:path";
 import {json} from "node:stream/consumers";
@@ -151,4 +153,22 @@ test("keys and headers follow a redirect only within their origin", async (t) =>
     await assert.rejects(createModel({url, name: "far", ...plan}).ask({said: []}), {status: 307, message: /redirects to http:.*if you trust/});
   }
   assert.equal(leaks, 0);
+});
+
+test("a tool that isn't repeatable only starts once its step is on the disk", async (t) => {
+  const path = join(folder, "synced.steps"), {open} = files, synced = new Map(), seen = [];
+  t.mock.method(files, "open", async (name, flags) => {
+    const note = async () => void synced.set(name, name === folder ? "" : readFileSync(name, "utf8"));
+    return Object.assign(await open(name, flags), {sync: note, datasync: note});
+  });
+  syncBuiltinESMExports();
+  t.after(() => { t.mock.restoreAll(); syncBuiltinESMExports(); });
+  writeFileSync(path, '["old",0,{"question":"?"}]\n["cut');
+  const steps = await openSteps(path), run = () => void seen.push([synced.get(path)?.includes('"begun"'), synced.has(folder)]);
+  assert.equal(synced.get(`${path}.new`), '["old",0,{"question":"?"}]\n');
+  const model = {ask: async ({said}) => (said.at(-1).role === "user" ? answer("", said.at(-1).text) : answer("Done."))};
+  const conversation = await createConversation({model, steps, record: "a", tools: {look: {run, repeatable: true}, order: {run}}});
+  for (const tool of ["look", "order"]) await conversation.ask(tool);
+  assert.deepEqual(seen, [[undefined, false], [true, true]]);
+  await steps.close();
 });

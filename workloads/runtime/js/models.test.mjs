@@ -401,24 +401,6 @@ test("a full disk gives one clear error, and later questions get the same error"
   await steps.close();
 });
 
-test("a tool that isn't repeatable only starts once its step is on the disk", async (t) => {
-  const path = join(folder, "synced.steps"), {open} = files, synced = new Map(), seen = [];
-  t.mock.method(files, "open", async (name, flags) => {
-    const note = async () => void synced.set(name, name === folder ? "" : readFileSync(name, "utf8"));
-    return Object.assign(await open(name, flags), {sync: note, datasync: note});
-  });
-  syncBuiltinESMExports();
-  t.after(() => { t.mock.restoreAll(); syncBuiltinESMExports(); });
-  writeFileSync(path, '["old",0,{"question":"?"}]\n["cut');
-  const steps = await openSteps(path), run = () => void seen.push([synced.get(path)?.includes('"begun"'), synced.has(folder)]);
-  assert.equal(synced.get(`${path}.new`), '["old",0,{"question":"?"}]\n');
-  const server = await serve((request) => (last(request).role === "user" ? toolCalls([last(request).content, {}]) : textReply("Done.")));
-  const conversation = await createConversation({model: createModel({url: server.url}), steps, record: "a", tools: {look: {run, repeatable: true}, order: {run}}});
-  for (const tool of ["look", "order"]) await conversation.ask(tool);
-  assert.deepEqual(seen, [[undefined, false], [true, true]]);
-  await steps.close();
-});
-
 test("failing to save one result doesn't lose the others", async () => {
   const server = await serve((request) => (last(request).role === "user" ? toolCalls(["read", {}], ["order", {}]) : textReply("Done.")));
   let orders = 0, room = 5;

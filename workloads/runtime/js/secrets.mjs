@@ -12,7 +12,7 @@ const percentDecoded = (text) => text.replace(/%([0-9a-f]{2})/gi, (_, digits) =>
 /** Returns the URL's user name and password as HTTP's basic authentication sends them, or "" if it has none. @param {URL} url */
 export const basicCredentials = ({username, password}) => (username || password ? btoa(percentDecoded(`${username}:${password}`)) : "");
 
-/** Returns null if the text is no URL. The parser's own error would contain the text. @param {string} text @param {string} [base] */
+/** Returns null if the text isn't a URL. The parser's own error would contain the text. @param {string} text @param {string} [base] */
 export function parseUrl(text, base) {
   try {
     return new URL(text, base);
@@ -42,7 +42,7 @@ export function createMask(url, headers) {
   const values = [...encodedParameters, ...url.searchParams, ...headers].filter(([name]) => !harmlessName.test(name)).map(([, value]) => value);
   // A header has words around its key, as in "Bearer KEY" or "session=KEY; theme=dark".
   const keys = [basicCredentials(url), ...values, ...values.flatMap((value) => value.split(/[ ;,=]/))].filter(({length}) => length >= minKeyLength);
-  const password = url.password || url.username;  // A token may stand in the user's place.
+  const password = url.password || url.username;  // An address may have a token instead of a user name.
   const decodedPassword = new TextDecoder().decode(Uint8Array.from(percentDecoded(password), (byte) => byte.charCodeAt(0)));
   const passwords = [password, decodedPassword].filter(({length}) => length >= minPasswordLength);
   const secrets = [...keys, ...passwords].sort((a, b) => b.length - a.length);  // One may contain another.

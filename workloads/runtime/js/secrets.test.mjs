@@ -105,7 +105,7 @@ test("the server gets the address's query and password, and errors name the rest
   const ask = (plan) => createModel({url: `http://ann:p%40ss@${host}/v1/?api-version=2024-10-21#top`, ...plan}).ask({said: []});
   await assert.rejects(ask(), {message: `http://${host}/v1 gives no answer: it answered 404: no version 2024-10-21`});
   await assert.rejects(ask({key: "k", form: "responses"}));
-  assert.deepEqual(seen, [["/v1/chat/completions?api-version=2024-10-21", `Basic ${btoa("ann:p@ss")}`], ["/v1/responses?api-version=2024-10-21", "Bearer k"]]);
+  assert.deepEqual(seen, [["/v1/chat/completions?api-version=2024-10-21", `Basic ${Buffer.from("ann:p@ss").toString("base64")}`], ["/v1/responses?api-version=2024-10-21", "Bearer k"]]);
   assert.throws(() => createModel({url: "http://ann:word@models.example/v1"}), {message: /read the password on its way to http:..models.example.v1;/});
   assert.throws(() => createModel({url: "http://localhost:80@models.example/v1", key: "k"}), /could read the key/);
 });

@@ -266,6 +266,7 @@ Task<> Conversation::Parts::load() {
 Task<> Conversation::Parts::save(std::vector<Step> steps) {
   if (!record.empty()) {
     std::vector<std::string> texts;
+    texts.reserve(steps.size());
     for (const Step& step : steps) texts.push_back(serialise_step(step));
     // If a power failure erased the note that a call has begun, a tool that isn't repeatable would run again.
     const bool must_sync = steps.back().kind == Step::begun;
@@ -334,6 +335,7 @@ Task<> Conversation::Parts::run_calls(Deadline deadline) {
     std::vector<ToolCalls::Result> results = co_await running.next(deadline.left());
     if (results.empty()) throw LimitReached("the time for this question is over, and tools still run (Limits::time)");
     std::vector<Step> finished;
+    finished.reserve(results.size());
     for (ToolCalls::Result& entry : results)
       finished.push_back(result_step(entry.call, std::move(entry.text), entry.is_failure));
     co_await save(std::move(finished));

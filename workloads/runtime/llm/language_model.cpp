@@ -55,6 +55,10 @@ void assign_call_ids(std::vector<ToolCall>& calls) {
   }
 }
 
+std::string no_answer_from(const std::string& server, const std::string& reason) {
+  return server + " gives no answer: " + reason;
+}
+
 std::string format_whole_seconds(Duration time) {
   return std::to_string(std::chrono::duration_cast<std::chrono::seconds>(time).count()) + " s";
 }
@@ -79,7 +83,7 @@ class QuestionDeadline {
 
 // Returns the base address of one server. Throws std::invalid_argument.
 Url checked_url(const std::string& text, const ModelOptions& options, const std::vector<std::string>& headers) {
-  const Url url = Url(text, "ModelOptions::url").with_path_suffix("");
+  Url url = Url(text, "ModelOptions::url").with_path_suffix("");
   if (url.is_exposed() && !options.key.empty())
     throw std::invalid_argument("all could read the key on its way to " + url.shown() + "; use https://");
   if (url.is_exposed() && !headers.empty())
@@ -244,7 +248,7 @@ Task<Completion> LanguageModel::Client::complete(Context& self, const std::strin
       if (has_filled_context && is_conversation)
         throw ContextFull(name + " gives no answer: its context filled up while it was answering", progress.status);
       if (const std::string rejection = parser.rejection_reason(!prompt.tools.empty()); !rejection.empty())
-        throw ModelError(name + " gives no answer: " + rejection, progress.status);
+        throw ModelError(no_answer_from(name, rejection), progress.status);
       assign_call_ids(completion.calls);
       completion.thoughts = parser.thoughts();
       co_return std::move(completion);
@@ -275,7 +279,7 @@ Task<Completion> LanguageModel::Client::complete(Context& self, const std::strin
       if (options.form == ApiFormat::openai && error_response.find("v1/responses") != std::string::npos)
         reason += "; set ModelOptions::form to ApiFormat::responses";
     }
-    const std::string message = name + " gives no answer: " + reason;
+    const std::string message = no_answer_from(name, reason);
     const int status = parser.status != 0 ? parser.status : progress.status;
     if (is_context_full) throw ContextFull(message, status);
     if (status == 400 && means_reasoning_expired(error_body)) throw ReasoningExpired(message, status);

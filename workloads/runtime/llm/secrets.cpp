@@ -36,7 +36,7 @@ void SecretMask::add(const Url& url) {
     add_setting(percent_decoded(parameter));
   }
   if (!url.has_credentials()) return;
-  // A token may stand in the user's place.
+  // An address may have a token instead of a user name.
   const std::string& password = url.password().empty() ? url.user() : url.password();
   add_secret(password, min_password_length);
   add_secret(percent_decoded(password), min_password_length);

@@ -67,7 +67,7 @@ std::map<std::string, json> responses_with(const std::string& quote, const MadeU
           {"calls a tool", FakeModelServer::calls({{"get", "{}"}})}};
 }
 
-// A tool whose request fails: a blank is no part of an address, and the second request gets no time.
+// A tool whose request fails: an address can't have a space, and the second request gets no time.
 Task<std::string> fetch_in_vain(Context& self, std::string url) {
   std::string errors;
   for (const std::string& address : {url + " ", url}) {

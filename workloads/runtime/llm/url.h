@@ -12,7 +12,7 @@ class Url {
   // Throws std::invalid_argument. Its message begins with `what`, and doesn't quote the text, in which nobody can tell
   // what is secret.
   Url(const std::string& text, const std::string& what);
-  // Returns nothing if the text is no such address.
+  // Returns nothing if the text isn't such an address.
   static std::optional<Url> parse(const std::string& text);
 
   // The whole address, with its secrets. It's only for requests.
