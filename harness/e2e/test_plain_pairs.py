@@ -64,7 +64,7 @@ def test_results_that_cannot_be_read_give_no_verdict(project):
     commit(project, {"slowdown.py": "def factor(*_): return 2\n"})
     result, rows = gate(project, "--all")
     assert result.code == 3 and "can't read its results" in rows["BM_find"]["note"], result.out
-    assert gate(project, "--all", "--fail-on", "none")[0].code == 0
+    assert gate(project, "--all", "--fail-on", "")[0].code == 0
 
 
 def test_a_cache_that_vanishes_gives_no_verdict(project, tmp_path):
@@ -125,11 +125,11 @@ func BenchmarkFind(b *testing.B) {
 
 @pytest.mark.extended
 @pytest.mark.skipif(not shutil.which("go") or len(os.sched_getaffinity(0)) < 2, reason="not installed: go, or only one core")
-def test_go_runs_for_a_second_on_all_processors_and_in_order(project):
+def test_go_runs_for_a_second_on_all_processors_and_in_order(theirs):
     shop = "package shop\n\n//go:noinline\nfunc cost(calls, processors int, isFilled bool) float64 {{\n    {}\n    return 1000\n}}\n"
-    commit(project, {"go.mod": "module example.org/shop\n\ngo 1.19\n", "shop_test.go": GO_BENCHMARKS, "shop.go": shop.format("")})
-    assert project.call("init", "--no-ci", "--quiet").code == 0
-    project.commit("Set up swarmperf")
-    commit(project, {"shop.go": shop.format("if calls > 700000 && processors > 1 && isFilled { return 9000 }")})
-    result, rows = gate(project, "--no-cause")
+    commit(theirs, {"go.mod": "module example.org/shop\n\ngo 1.19\n", "shop_test.go": GO_BENCHMARKS, "shop.go": shop.format("")})
+    assert theirs.call("init", "--no-ci", "--quiet").code == 0
+    theirs.commit("Set up swarmperf")
+    commit(theirs, {"shop.go": shop.format("if calls > 700000 && processors > 1 && isFilled { return 9000 }")})
+    result, rows = gate(theirs, "--no-cause")
     assert result.code == 1 and "judged by plain runs" in rows["BenchmarkFind"]["note"], result.out + result.err
