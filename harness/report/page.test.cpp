@@ -350,6 +350,9 @@ TEST_F(Page, ShowsThePairsOfAComparison) {
   EXPECT_THAT(result["pairs"].get<std::vector<double>>(), Each(::testing::DoubleNear(10, 1e-9)));
   EXPECT_EQ(result["tolerance"], 5);
   EXPECT_THAT(as_markdown(page), HasSubstr(" | changed function: parse |"));
+  json with_file = page;
+  with_file["steps"] = json::array({json::array({"Commit this", "[[slowdown]]\nbenchmark = 'BM_Sort<int>'"})});
+  EXPECT_THAT(as_markdown(with_file), HasSubstr("```sh\n[[slowdown]]\nbenchmark = 'BM_Sort<int>'\n```\n"));
   EXPECT_EQ(result["metrics"][0], json::array({"allocs_per_iter", "10.00", "30.00", "+20"}))
       << "more allocations are no gain";
   const auto two = facts_of_two(*store_, build(0).commit.substr(0, 10), build(1).commit, {});

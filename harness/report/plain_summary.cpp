@@ -122,7 +122,7 @@ std::string as_markdown(const json& page) {
            to_markdown(note["text"]) + "\n";
   }
   for (const json& step : page.value("steps", json::array()))
-    out += fmt::format("\n{}:\n\n    {}\n", step[0].get<std::string>(), step[1].get<std::string>());
+    out += harness::markdown_step(to_markdown(step[0]), step[1]);
   if (page.contains("targets") &&
       page["title"] != page["targets"]["text"].get<std::string>() + page["targets"]["rest"].get<std::string>())
     out += fmt::format("\n{}{}.\n", to_markdown(page["targets"]["text"]), to_markdown(page["targets"]["rest"]));

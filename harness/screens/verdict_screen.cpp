@@ -273,8 +273,8 @@ GatePage as_page(const ComparisonResult& result) {
   page.findings = other_findings(result);
   std::ranges::copy_if(result.findings, std::back_inserter(page.findings), is_allocation_finding);
   page.headline = result.session.conclusion.headline;
-  page.grounds = result.session.conclusion.grounds;
   constexpr std::size_t max_note_length = 500;
+  page.grounds = markdown_text(result.session.conclusion.grounds, max_note_length);
   for (const Finding& note : result.coverage_notes)
     page.grounds += "\n\nNote: " + markdown_text(note.text, max_note_length) + ".";
   for (const NextStep& step : next_steps(result, page.verdicts, true)) page.next.push_back({step.title, step.command});

@@ -9,6 +9,7 @@
 
 #include "harness/model/review_notices.h"
 #include "harness/model/uncompared.h"
+#include "harness/support/lower_case.h"
 #include "harness/text/allocation_text.h"
 #include "harness/text/bidi_control.h"
 #include "harness/text/cause_finding.h"
@@ -163,8 +164,18 @@ void add_allocations(std::string& text, const GatePage& page, std::size_t limit)
   add_lines(text, rows, limit, "changes of allocations", [](const std::string& one) { return one; });
 }
 
-std::string command(const std::pair<std::string, std::string>& step) {
-  return fmt::format("\n{}:\n\n```sh\n{}\n```\n", step.first, step.second);
+// Returns the position of the character that would make a list, a rule or a code block of `text` if it began a line.
+std::size_t block_marker_in(std::string_view text) {
+  if (text.starts_with("- ") || text.starts_with("+ ") || text.starts_with("--") || text.starts_with("  ")) return 0;
+  const std::size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
+  const bool is_numbered = text.substr(digits).starts_with(". ") || text.substr(digits).starts_with(") ");
+  return digits > 0 && is_numbered ? digits : text.npos;
+}
+
+// GitHub looks for www.example.org, @ann and #12 after it has decoded the entities, so only a zero-width space helps.
+bool begins_link(std::string_view before, char32_t code, char32_t next) {
+  if (code == '.') return before.size() >= 3 && lower_case(std::string(before.substr(before.size() - 3))) == "www";
+  return code == '@' || (code == '#' && next >= '0' && next <= '9');
 }
 
 // Only a search for the cause is in sight: nobody should accept a slowdown because that's what is offered.
@@ -173,9 +184,9 @@ std::string commands(const GatePage& page) {
   const bool is_search =
       page.next[0].second.starts_with("swarmperf profile") || page.next[0].second.starts_with("swarmperf bisect");
   const std::size_t shown = page.next.size() > 1 && is_search ? 1 : 0;
-  std::string text = shown > 0 ? command(page.next[0]) : "";
+  std::string text = shown > 0 ? markdown_step(page.next[0].first, page.next[0].second) : "";
   text += fmt::format("\n<details><summary>{}</summary>\n", page.next_title);
-  for (std::size_t i = shown; i < page.next.size(); ++i) text += command(page.next[i]);
+  for (std::size_t i = shown; i < page.next.size(); ++i) text += markdown_step(page.next[i].first, page.next[i].second);
   return text + "\n</details>\n";
 }
 
@@ -185,7 +196,7 @@ std::string details_end(const GatePage& page) {
   for (const auto& [name, value] : page.environment) {
     text += fmt::format("- {}: {}\n", markdown_text(name, name_characters), markdown_text(value, note_characters));
   }
-  if (!page.command.empty()) text += "\nTo measure the same again:\n\n```sh\n" + page.command + "\n```\n";
+  if (!page.command.empty()) text += markdown_step("To measure the same again", page.command);
   return text + "\n</details>\n";
 }
 
@@ -194,6 +205,8 @@ std::string details_end(const GatePage& page) {
 std::string markdown_text(std::string_view text, std::size_t characters) {
   std::string out;
   bool is_after_letter = false;
+  const std::string_view whole = text;
+  const std::size_t block_marker = block_marker_in(whole);
   while (!text.empty()) {
     const Character c = first_character(text);
     if (characters-- == 0) return out + "…";
@@ -202,12 +215,15 @@ std::string markdown_text(std::string_view text, std::size_t characters) {
     // Within a word, and before a space, these two mean nothing; the text of a comment is also read in mails.
     const bool is_harmless = (c.code == '_' && is_after_letter && is_letter(next)) || (c.code == ':' && next == ' ');
     is_after_letter = letter;
+    const std::string_view before = whole.substr(0, whole.size() - text.size());
     if (c.code < 32 || c.code == 127 || c.code == 0x2028 || c.code == 0x2029) {
       out += ' ';
     } else if (c.code == 0xFFFD || is_bidi_control(c.code)) {
       out += "\uFFFD";
-    } else if (c.code == '@') {
-      out += "&#64;&#8203;";  // an @ alone would still call somebody
+    } else if (begins_link(before, c.code, next)) {
+      out += c.code == '.' ? "&#8203;." : fmt::format("&#{};&#8203;", unsigned(c.code));
+    } else if (before.size() == block_marker) {
+      out += fmt::format("&#{};", unsigned(c.code));
     } else if (c.code >= 128) {
       out += text.substr(0, c.bytes);
     } else if (letter || is_harmless || std::string_view(" /=,;.+%()-").find(char(c.code)) != std::string_view::npos) {
@@ -218,6 +234,12 @@ std::string markdown_text(std::string_view text, std::size_t characters) {
     text.remove_prefix(c.bytes);
   }
   return out;
+}
+
+std::string markdown_step(const std::string& title, const std::string& command) {
+  std::string fence = "```";
+  while (command.find(fence) != std::string::npos) fence += '`';
+  return fmt::format("\n{0}:\n\n{1}sh\n{2}\n{1}\n", title, fence, command);
 }
 
 std::string markdown(const GatePage& page, std::size_t limit_bytes) {

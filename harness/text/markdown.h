@@ -41,5 +41,7 @@ std::string markdown_error(const std::string& conclusion, const std::string& tex
 
 // Text without any meaning to Markdown or HTML, on one line, of at most `characters`.
 std::string markdown_text(std::string_view text, std::size_t characters);
+// A title of ours, and a code block that nothing in `command` can end.
+std::string markdown_step(const std::string& title, const std::string& command);
 
 }  // namespace harness

@@ -53,6 +53,11 @@ TEST(Table, ARowIsOneLineWhateverItSays) {
             "a              b\nwrong: want 3  x\n1              2\n");
 }
 
+TEST(MarkdownStep, KeepsEveryLineInItsCodeBlock) {
+  EXPECT_EQ(markdown_step("Commit this", "a = '<b>'\n```\n@ann"),
+            "\nCommit this:\n\n````sh\na = '<b>'\n```\n@ann\n````\n");
+}
+
 TEST(MarkdownText, LeavesNoCharacterItsMeaning) {
   const struct {
     std::string text, escaped;
@@ -63,6 +68,10 @@ TEST(MarkdownText, LeavesNoCharacterItsMeaning) {
       {"`x` *y* _z_ [l](u) # \\ ~ !", "&#96;x&#96; &#42;y&#42; &#95;z&#95; &#91;l&#93;(u) &#35; &#92; &#126; &#33;"},
       {"a\nb\r\tc", "a b  c"},
       {"@ann", "&#64;&#8203;ann"},
+      {"see www.example.org, WWW.a.b and #12", "see www&#8203;.example.org, WWW&#8203;.a.b and &#35;&#8203;12"},
+      {"- a - b", "&#45; a - b"},
+      {"12. a 3. b", "12&#46; a 3. b"},
+      {"    code", "&#32;   code"},
       {"BM_Count_x: 2 :cat: _a_", "BM_Count_x: 2 &#58;cat: &#95;a&#95;"},
       {"&lt;", "&#38;lt;"},
       {"Größe µs", "Größe µs"},
