@@ -18,7 +18,7 @@
 #include "harness/screens/acceptance_advice.h"
 #include "harness/screens/next_steps.h"
 #include "harness/store/store.h"
-#include "harness/support/whole_file.h"
+#include "harness/support/input_limits.h"
 #include "harness/text/file_writer.h"
 #include "harness/text/json.h"
 #include "harness/text/printable_text.h"
@@ -238,7 +238,7 @@ Exit accept(const Options& o) {
   entry.until =
       o.until.empty() ? Date(std::chrono::sys_days(today()) + std::chrono::days(default_days)) : parse_date(o.until);
   const std::string path = project + "/" + acknowledgements_path;
-  std::string text = whole_file(path).value_or("");
+  std::string text = limited_file(path).value_or("");
   if (!text.empty() && text.back() != '\n') text += '\n';
   const std::unique_ptr<Store> store =
       o.limits.empty() && !o.is_removal ? open_sqlite(store_path(o.common), Access::read) : nullptr;

@@ -10,7 +10,7 @@
 
 #include "harness/git/git.h"
 #include "harness/support/error.h"
-#include "harness/support/whole_file.h"
+#include "harness/support/input_limits.h"
 #include "harness/text/file_writer.h"
 #include "harness/text/printable_text.h"
 
@@ -57,7 +57,7 @@ std::string write_accepted_file(const std::string& project, harness::AcceptedFil
     if (file.extension() != ".toml") continue;
     const std::string path = accepted_folder / file.filename();
     try {
-      AcceptedFile old = parse_accepted_file(whole_file(file).value_or(""), path);
+      AcceptedFile old = parse_accepted_file(limited_file(file).value_or(""), path);
       if (!is_same_commit(old.base, wanted.base) || old.commit != wanted.commit) continue;
       if (git("cat-file -e " + harness::quoted(wanted.base + ":./" + path), project).exit == 0) continue;
       const bool has_earlier_limit = std::erase_if(old.slowdowns, is_replaced) > 0;

@@ -10,7 +10,7 @@
 #include "harness/config/config.h"
 #include "harness/process/machine/machine.h"
 #include "harness/runs/blessed.h"
-#include "harness/support/whole_file.h"
+#include "harness/support/input_limits.h"
 #include "harness/text/file_writer.h"
 #include "harness/text/json.h"
 #include "harness/text/text.h"
@@ -99,7 +99,7 @@ Exit list(const Options& options) {
   }
   std::sort(paths.begin(), paths.end());
   for (const std::string& path : paths) {
-    const StoredRun run = parse_blessed(whole_file(path).value_or(""), path);
+    const StoredRun run = parse_blessed(limited_file(path).value_or(""), path);
     out.push_back({{"file", path}, {"machine_class", run.machine_class}, {"commit", run.commit}});
     if (!options.common.json)
       fmt::print("{}  {}  {}\n", fs::path(path).filename().string(), run.machine_class, short_commit(run.commit));

@@ -10,7 +10,7 @@
 #include "harness/engine.h"
 #include "harness/git/git.h"
 #include "harness/process/machine/machine.h"
-#include "harness/support/whole_file.h"
+#include "harness/support/input_limits.h"
 #include "harness/text/gain_text.h"
 #include "harness/text/json.h"
 #include "harness/text/progress.h"
@@ -44,7 +44,7 @@ referee::IdeaOptions build_try_request(const TryOptions& options, const std::str
                                    .trust_gain = options.trust_gain};
   read_config(project);  // reports errors anywhere in the file
   const std::string path = project + "/bench.toml";
-  try_request.rules = parse_loop_rules(whole_file(path).value_or(""), path);
+  try_request.rules = parse_loop_rules(limited_file(path).value_or(""), path);
   if (!options.least.empty()) try_request.least = parse_share(options.least, "--least");
   return try_request;
 }

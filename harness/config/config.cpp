@@ -13,8 +13,8 @@
 #include "harness/process/starting/built_by.h"
 #include "harness/process/starting/typed_command.h"
 #include "harness/support/error.h"
+#include "harness/support/input_limits.h"
 #include "harness/support/lower_case.h"
-#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {
@@ -183,7 +183,7 @@ Rename read_rename(TomlReader& reader) {
 std::optional<Config> read_config(const std::string& folder, WithoutSuites without) {
   const std::string path = (fs::path(folder) / "bench.toml").string();
   if (!fs::exists(path)) return std::nullopt;
-  return parse_config(whole_file(path).value_or(""), path, folder, without);
+  return parse_config(limited_file(path).value_or(""), path, folder, without);
 }
 
 Config parse_config(const std::string& text, const std::string& path, const std::string& folder,

@@ -13,7 +13,7 @@
 #include "harness/config/config.h"
 #include "harness/config/toml_reader.h"
 #include "harness/runs/summary.h"
-#include "harness/support/whole_file.h"
+#include "harness/support/input_limits.h"
 
 namespace harness {
 namespace {
@@ -151,7 +151,7 @@ StoredRun blessed_run(const std::string& machine_class) {
                                                 "save one here: swarmperf baseline bless",
                                                 others, slug(machine_class)));
   }
-  StoredRun run = parse_blessed(whole_file(path).value_or(""), fs::path(path).filename().string());
+  StoredRun run = parse_blessed(limited_file(path).value_or(""), fs::path(path).filename().string());
   if (run.machine_class != machine_class) {
     throw Error(Exit::incomparable, fmt::format("@blessed: {} is from machine '{}', and this is '{}'", path,
                                                 run.machine_class, machine_class));

@@ -1,8 +1,14 @@
 #include "harness/support/input_limits.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <filesystem>
+#include <fstream>
 #include <string>
 #include <vector>
+
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {
@@ -28,6 +34,23 @@ std::size_t toml_string_end(std::string_view text, std::size_t at) {
 }
 
 }  // namespace
+
+std::optional<std::string> limited_file(const std::string& path) {
+  const auto check = [&](std::uintmax_t bytes) {
+    if (bytes <= most_file_mib << 20) return;
+    throw Error(Exit::usage, fmt::format("{}: the file is larger than the limit of {} MiB", path, most_file_mib));
+  };
+  std::error_code is_stream;
+  if (const std::uintmax_t bytes = std::filesystem::file_size(path, is_stream); !is_stream) check(bytes);
+  std::ifstream file(path, std::ios::binary);
+  if (!file) return std::nullopt;
+  std::string text;
+  for (char part[1 << 16]; file.read(part, sizeof part), file.gcount() > 0;) {
+    check(text.size() + std::size_t(file.gcount()));
+    text.append(part, std::size_t(file.gcount()));
+  }
+  return file.bad() ? std::nullopt : std::optional(std::move(text));
+}
 
 std::optional<std::size_t> too_deep_json_line(std::string_view text) {
   int depth = 0;

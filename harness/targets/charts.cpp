@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "harness/config/toml_reader.h"
-#include "harness/support/whole_file.h"
+#include "harness/support/input_limits.h"
 
 namespace budget {
 namespace {
@@ -77,7 +77,7 @@ std::vector<Chart> parse_charts(const std::string& text, const std::string& show
 }
 
 std::vector<Chart> charts_of(const std::string& project) {
-  const auto text = harness::whole_file(project + "/" + charts_path);
+  const auto text = harness::limited_file(project + "/" + charts_path);
   return text ? parse_charts(*text, charts_path) : std::vector<Chart>();
 }
 

@@ -12,7 +12,7 @@
 #include "harness/stats/binomial.h"
 #include "harness/store/liveness.h"
 #include "harness/support/error.h"
-#include "harness/support/whole_file.h"
+#include "harness/support/input_limits.h"
 #include "harness/targets/score.h"
 #include "harness/targets/session_values.h"
 #include "harness/targets/skipped_benchmarks.h"
@@ -80,7 +80,7 @@ Targets parsed(const std::string& text, const std::string& shown_as) {
 
 std::optional<Targets> targets_of(const std::string& project) {
   for (const char* name : {targets_path, budgets_path}) {
-    if (const std::optional<std::string> text = whole_file(project + "/" + name)) return parsed(*text, name);
+    if (const std::optional<std::string> text = limited_file(project + "/" + name)) return parsed(*text, name);
   }
   return std::nullopt;
 }
@@ -89,7 +89,7 @@ Targets read_targets(const std::string& file) {
   const std::string project = file.empty() ? find_project(".") : "", folder = project.empty() ? "." : project;
   if (file.empty()) {
     if (std::optional<Targets> found = targets_of(folder)) return std::move(*found);
-  } else if (const std::optional<std::string> text = whole_file(file)) {
+  } else if (const std::optional<std::string> text = limited_file(file)) {
     return parsed(*text, file);
   }
   throw Error(Exit::usage, fmt::format("no targets: cannot read {}; swarmperf targets --help shows how to write it",

@@ -25,7 +25,7 @@
 #include "harness/process/starting/shell.h"
 #include "harness/process/starting/started_program.h"
 #include "harness/process/tracing/opened_files.h"
-#include "harness/support/whole_file.h"
+#include "harness/support/input_limits.h"
 #include "harness/text/command_pair.h"
 #include "harness/versions/accepted_by_files.h"
 #include "harness/versions/accepted_by_trailers.h"
@@ -130,7 +130,7 @@ void read_policy_here(const std::string& project, VersionPair& sides) {
   sides.policy = config.policy;
   sides.renames = config.renames;
   const std::string path = project + "/" + acknowledgements_path;
-  if (const auto text = whole_file(path)) sides.policy.acknowledgements = parse_acknowledgements(*text, path);
+  if (const auto text = limited_file(path)) sides.policy.acknowledgements = parse_acknowledgements(*text, path);
 }
 
 // Returns the words to search for in the sources, to see whether a filter can match anything.

@@ -8,7 +8,7 @@
 #include "harness/formats/format.h"
 #include "harness/formats/json_records.h"
 #include "harness/support/error.h"
-#include "harness/support/whole_file.h"
+#include "harness/support/input_limits.h"
 
 namespace harness::swebench {
 namespace {
@@ -16,7 +16,7 @@ namespace {
 // Calls `record(where, object)` for each; a file is an array, or one object a line.
 template <class Record>
 void each_record(const std::string& path, Record record) {
-  const auto text = whole_file(path);
+  const auto text = limited_file(path);
   if (!text) throw Error(Exit::usage, fmt::format("cannot read {}: file not found", path));
   try {
     if (const auto first = text->find_first_not_of(" \t\r\n"); first != std::string::npos && (*text)[first] == '[') {

@@ -7,7 +7,7 @@
 #include "harness/formats/format.h"
 #include "harness/formats/json_records.h"
 #include "harness/support/error.h"
-#include "harness/support/whole_file.h"
+#include "harness/support/input_limits.h"
 
 namespace harness::swebench {
 namespace {
@@ -38,7 +38,7 @@ void Report::add(const std::string& id, Resolution resolution) {
 }
 
 Report read_report(const std::string& path) {
-  const auto text = whole_file(path);
+  const auto text = limited_file(path);
   if (!text) throw Error(Exit::usage, fmt::format("cannot read {}: file not found", path));
   try {
     const json object = parse_json(*text);
