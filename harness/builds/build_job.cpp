@@ -49,6 +49,7 @@
 #include "harness/process/starting/started_program.h"
 #include "harness/support/error.h"
 #include "harness/support/hash_text.h"
+#include "harness/support/secrets.h"
 #include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"
 
@@ -159,18 +160,15 @@ struct Job {
     for (const std::string& command : config.build.commands) {
       const NpmInstall install(command, source.folder, config.build.commands);
       if (install.left().empty()) continue;
-      // To a file: the first error of a long build stands far before its end.
-      std::ofstream(log, std::ios::app) << "$ " << command << "\n";
-      const std::uintmax_t begin = fs::file_size(log);
-      const std::string line = watchdog.start() + "{ " + install.left() + "\n} >> " + quoted(log) + " 2>&1";
-      const ShellResult result = shell_for_build(line, source.folder, all_variables(command), build_limit_s, log, say);
+      std::ofstream(log, std::ios::app) << "$ " << masked(command) << "\n";
+      const ShellResult result = shell_for_build(watchdog.start() + install.left(), source.folder,
+                                                 all_variables(command), build_limit_s, log, say);
       if (result.exit == 0) {
         install.note();
         restore_times_of_generated(source.root, previous);
         continue;
       }
-      const std::string all = whole_file(log).value_or(""),
-                        said = all.substr(std::min(begin, all.size())) + result.errors;
+      const std::string& said = result.output;
       if (const std::string missing = missing_program(said); !missing.empty())
         return {fmt::format("building {} failed: {}\nwhole output: {}", checkout.label, missing, log),
                 {.command = command}};

@@ -8,6 +8,7 @@
 #include "harness/cli/paired.h"
 #include "harness/git/git.h"
 #include "harness/process/starting/shell.h"
+#include "harness/support/secrets.h"
 
 namespace cli::ab_verb {
 namespace {
@@ -101,7 +102,10 @@ VERB("ab", "Compare two programs, builds or commits", [](App app) {
       std::vector<std::string> names = {*head};
       names.insert(names.end(), others->begin(), others->end());
       std::vector<PairedOptions> versions(names.size(), *options);
-      for (std::size_t i = 0; i < names.size(); ++i) place(*base, names[i], versions[i]);
+      for (std::size_t i = 0; i < names.size(); ++i) {
+        place(*base, names[i], versions[i]);
+        names[i] = harness::masked(names[i]);
+      }
       return compare_versions(versions, names);
     }
     place(*base, *head, *options);

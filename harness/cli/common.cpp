@@ -13,6 +13,7 @@
 #include "harness/process/scripts/printed_numbers.h"
 #include "harness/process/starting/typed_command.h"
 #include "harness/store/shared/address.h"
+#include "harness/support/secrets.h"
 
 namespace cli {
 
@@ -33,7 +34,9 @@ void Common::add_repository(App app) {
   app.add_option_with(
       "--repository",
       // A link to a commit adds "/commit/", so a slash at the end would be one too many.
-      [this](const std::string& address) { repository = address.substr(0, address.find_last_not_of('/') + 1); },
+      [this](const std::string& address) {
+        repository = harness::masked(address.substr(0, address.find_last_not_of('/') + 1));
+      },
       "web address of the repository, to link its commits: https://github.com/you/project");
 }
 
@@ -144,7 +147,8 @@ const std::string& from_environment() {
 bool names_database_in_environment() { return !from_environment().empty(); }
 
 std::string store_name(const Common& common) {
-  const std::string& named = common.db.empty() ? from_environment() : common.db;
+  const std::string& inherited = from_environment();  // Benchmarks mustn't get it, even if --db overrules it.
+  const std::string& named = common.db.empty() ? inherited : common.db;
   harness::reject_mistyped_address(named);
   if (!named.empty()) return named;
   const std::string project = harness::find_project(".");

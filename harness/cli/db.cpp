@@ -44,7 +44,7 @@ double age_s(const std::string& text) {
 
 Exit merge_all(const Options& options) {
   const std::string into = store_path_allowing_empty(options.common);
-  const std::string name = masked(store_name(options.common));
+  const std::string name = shown_address(store_name(options.common));
   nlohmann::json out = nlohmann::json::array();
   bool conflict = false;
   for (const std::string& from : options.from) {
@@ -125,7 +125,7 @@ Exit copy_database(const Copied& options) {
   const TransferResult moved = copy(options.from, options.to);
   warn_about_refusals(moved);
   const std::vector<std::string> differing = differences(options.from, options.to);
-  const std::string from = masked(options.from), to = masked(options.to);
+  const std::string from = shown_address(options.from), to = shown_address(options.to);
   if (options.json) {
     fmt::print("{}", json_text({{"schema", 1},
                                 {"from", from},
@@ -156,16 +156,15 @@ Exit push_results(const Common& common, std::int64_t left_out) {
   const TransferResult moved = send_results_to(address);
   if (common.json) {
     nlohmann::json refused = nlohmann::json::array();
-    for (const TransferResult::Refusal& one : moved.refused)
-      refused.push_back({{"what", one.what}, {"why", masked(one.why)}});
+    for (const TransferResult::Refusal& one : moved.refused) refused.push_back({{"what", one.what}, {"why", one.why}});
     fmt::print(
         "{}",
         json_text({{"schema", 1}, {"sessions", moved.sessions}, {"launches", moved.launches}, {"refused", refused}}));
   } else if (moved.sessions == 0 && moved.refused.empty()) {
-    fmt::print("nothing to send: {} has all results of this machine\n", masked(address));
+    fmt::print("nothing to send: {} has all results of this machine\n", shown_address(address));
   } else {
     fmt::print("sent {} with {} to {}\n", number_of(moved.sessions, "session"),
-               number_of(moved.launches, "process run"), masked(address));
+               number_of(moved.launches, "process run"), shown_address(address));
   }
   return moved.refused.empty() ? Exit::ok : Exit::store;
 }

@@ -16,7 +16,6 @@
 #include "harness/git/commits.h"
 #include "harness/screens/verdict_screen.h"
 #include "harness/screens/verdict_table.h"
-#include "harness/store/shared/address.h"
 #include "harness/text/headline.h"
 #include "harness/text/json.h"
 #include "harness/text/plural.h"
@@ -102,7 +101,7 @@ Exit join_parts(const PairedOptions& options, const Parts& parts) {
 // A gate that fails to compare anything still writes its files, and ends with a headline. Returns false if the caller
 // has to report the error, as JSON.
 bool report_error(const PairedOptions& options, const Error& error) {
-  std::string message = masked(with_flag(error));
+  std::string message = with_flag(error);
   options.files.write({error.exit, message});
   if (options.common.json) return false;
   const std::string why = reason_after_error(result_of(error.exit), message);

@@ -30,6 +30,7 @@
 #include "harness/runs/known_names.h"
 #include "harness/store/bulk.h"
 #include "harness/support/hash_text.h"
+#include "harness/support/secrets.h"
 #include "harness/text/benchmark_packages.h"
 #include "harness/text/json.h"
 #include "harness/text/plural.h"
@@ -103,6 +104,29 @@ void rename_benchmarks(Record& record, const KnownNames& known) {
   if (!packages.empty()) store_packages(*record.session.head, packages);
 }
 
+void mask_strings(nlohmann::json& value) {
+  if (value.is_string()) value = masked(value.get<std::string>());
+  if (!value.is_structured()) return;
+  for (nlohmann::json& member : value) mask_strings(member);
+}
+
+std::string masked_json(const std::string& text) {
+  nlohmann::json value = nlohmann::json::parse(text, nullptr, false);
+  if (value.is_discarded()) return text;
+  mask_strings(value);
+  return value.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+// Other tools store errors, and describe the machine with their command line or the JVM's options.
+void mask_secrets(Record& record) {
+  for (Launch& launch : record.launches) launch.failure = masked(launch.failure);
+  for (Finding& finding : record.findings) {
+    finding.text = masked(finding.text);
+    finding.facts = masked_json(finding.facts);
+  }
+  record.session.machine.details = masked_json(record.session.machine.details);
+}
+
 // What a foreign file does not say, and a session has to have.
 void complete(Record& record, const std::string& path, const Measured& measured) {
   Session& s = record.session;
@@ -121,6 +145,7 @@ void complete(Record& record, const std::string& path, const Measured& measured)
   }
   if (!named_configuration().empty()) s.details = with_configuration(s.details, named_configuration());
   s.uuid = identity_of(record);
+  mask_secrets(record);  // An earlier version's import of this file has the same uuid.
   if (s.started_ns == 0 && is_input_stream(path)) {
     s.started_ns = std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count();
   } else if (s.started_ns == 0) {

@@ -30,6 +30,7 @@
 #include "harness/init/workflow.h"
 #include "harness/process/starting/started_program.h"
 #include "harness/support/error.h"
+#include "harness/support/secrets.h"
 #include "harness/support/whole_file.h"
 #include "harness/text/file_writer.h"
 #include "harness/text/printable_text.h"
@@ -195,7 +196,7 @@ Recipe recipe_of(const Options& options) {
   Progress progress(options.quiet);
   Search search = {.may_build = options.build.empty(),
                    .cmake_arguments = options.cmake_arguments,
-                   .say = [&](const std::string& line) { progress.say(line); }};
+                   .say = [&](const std::string& line) { progress.say(masked(line)); }};
   SharedBuild shared(search.say);
   // Otherwise, bench.toml has other commands than those that init tries.
   if (options.build.empty() && !options.only_ci)
@@ -474,7 +475,7 @@ Exit init(const Options& options) {
           "{} is a built program, and committed; remove it from git: git rm --cached {}", artefact, quoted(artefact)));
   }
   written.remarks.insert(written.remarks.begin(), recipe.remarks.begin(), recipe.remarks.end());
-  for (const std::string& remark : written.remarks) fmt::print("{}\n", remark);
+  for (const std::string& remark : written.remarks) fmt::print("{}\n", masked(remark));
   if (!options.only_ci && recipe.has_suite() &&
       (!options.load.empty() || std::ranges::all_of(named_files(recipe), exists)))
     check_result(recipe, options);

@@ -183,7 +183,7 @@ Exit log_verb(const LogOptions& options) {
     out["results"] = results;
     fmt::print("{}", json_text(out));
   } else if (rows.empty()) {
-    fmt::print("{} has no session yet; measure one: swarmperf run\n", masked(store_name(options.common)));
+    fmt::print("{} has no session yet; measure one: swarmperf run\n", shown_address(store_name(options.common)));
   } else {
     fmt::print("{}", table({{"session", true},
                             {"started, UTC"},

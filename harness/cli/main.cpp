@@ -24,6 +24,8 @@
 #include "harness/process/starting/interrupt.h"
 #include "harness/store/busy_handler.h"
 #include "harness/store/shared/address.h"
+#include "harness/support/secrets.h"
+#include "harness/support/temporary.h"
 #include "harness/text/json.h"
 #include "harness/text/printable_text.h"
 
@@ -134,7 +136,7 @@ Exit orient() {
   for (const auto& suite : config->suites) fmt::print(" {}", suite.name);
   const std::string db = store_name({});
   const bool is_there = harness::is_shared(db) || std::filesystem::exists(db);
-  fmt::print("\ndatabase  {}{}\n\nnext\n", harness::masked(db), is_there ? "" : " (none yet)");
+  fmt::print("\ndatabase  {}{}\n\nnext\n", harness::shown_address(db), is_there ? "" : " (none yet)");
   fmt::print(
       "  swarmperf gate     is your change slower than the main branch?\n  swarmperf run      measure your last build "
       "and "
@@ -229,6 +231,8 @@ VerbRegistration::VerbRegistration(const std::string& names, std::string help,
 int main(int argc, char** argv) {
   cli::report_lack_of_memory_on_terminate();
   harness::watch_interrupts();
+  harness::remember_secrets_in(fmt::format("{}", fmt::join(argv, argv + argc, " ")));
+  harness::remove_abandoned_folders();
   harness::BusyHandler::say = [](const std::string& text) { cli::fail(harness::Exit::ok, text); };
   harness::allowed_cores();  // as given to us, before the harness leaves one of them
   int code = 0;

@@ -39,7 +39,7 @@ std::map<std::string, LocalCopy>& local_copies() {
 }
 
 void warn(const std::string& text) {
-  std::fputs(fmt::format("swarmperf: warning: {}\n", visible_lines(masked(text))).c_str(), stderr);
+  std::fputs(fmt::format("swarmperf: warning: {}\n", visible_lines(text)).c_str(), stderr);
 }
 
 // A message may end with SQL, which has its own semicolon.
@@ -96,7 +96,7 @@ std::string writable_store_path(const Common& common) {
   throw Error(Exit::usage,
               fmt::format("database {} has the results of another project: none of their commits is in this "
                           "repository. Give this project a database of its own",
-                          masked(name)),
+                          shown_address(name)),
               Setting::store);
 }
 
@@ -151,8 +151,9 @@ void warn_about_refusals(const TransferResult& transfer, const std::string& addr
     std::string text = fmt::format("the server refuses {}: {}. All others were sent", refusal.what, refusal.why);
     if (!address.empty()) text += "; this one stays on this machine, and every command tries again";
     if (!address.empty() && refusal.session != 0) {
-      text += ". To leave it out for good: " + command_line({"swarmperf", "db", "push", "--leave-out",
-                                                             std::to_string(refusal.session), "--db", masked(address)});
+      text += ". To leave it out for good: " +
+              command_line({"swarmperf", "db", "push", "--leave-out", std::to_string(refusal.session), "--db",
+                            shown_address(address)});
     }
     warn(text);
   }
@@ -168,7 +169,7 @@ void send_results() {
     } catch (const std::exception& error) {
       warn(fmt::format("{}the results are kept on this machine, and the next command sends them. To do it at once: {}",
                        copy.last_warning == error.what() ? "" : continued(error.what()),
-                       command_line({"swarmperf", "db", "push", "--db", masked(address)})));
+                       command_line({"swarmperf", "db", "push", "--db", shown_address(address)})));
     }
   }
 }

@@ -5,8 +5,6 @@
 
 #include "harness/process/errors/build_errors.h"
 #include "harness/process/starting/shell.h"
-#include "harness/support/temporary.h"
-#include "harness/support/whole_file.h"
 #include "harness/text/build_display.h"
 
 namespace setup {
@@ -19,12 +17,7 @@ ScopedBuildProgress::ScopedBuildProgress(std::function<void(const std::string&)>
 ScopedBuildProgress::~ScopedBuildProgress() { build_display() = {}; }
 
 ShellResult run_build_command(const std::string& line, double limit_s) {
-  const TemporaryFolder folder;
-  const std::string log = folder.path + "/log";
-  ShellResult result = shell_for_build("{ " + line + "\n} > " + harness::quoted(log) + " 2>&1", "", {}, limit_s, log,
-                                       [](const std::string&) {});
-  result.output = whole_file(log).value_or("") + result.errors;
-  return result;
+  return shell_for_build(line, "", {}, limit_s, "", [](const std::string&) {});
 }
 
 std::string error_in(const std::string& output) {

@@ -453,6 +453,14 @@ def test_errors_for_malformed_addresses_hide_the_password(tmp_path):
             assert result.returncode == 2 and PASSWORD not in result.stderr + result.stdout, arguments
 
 
+def test_an_address_may_have_keywords(server, database, tmp_path):
+    address = f"host={server.folder} dbname={database} user=tester password = '{PASSWORD}'"
+    checked_output(call("import", run_file(tmp_path / "run.json", 1, [90, 91]), cache=tmp_path, SWARMPERF_DB=address))
+    assert server.query(database, "SELECT count(*) FROM swarmperf.session") == "1"
+    assert f"password=*** dbname={database}" in checked_output(call("db", "push", "--db", address, cache=tmp_path))
+    assert call("log", "--db", address + " colour=red", cache=tmp_path).returncode == 2
+
+
 def test_benchmarks_cannot_see_the_password(server, database, tmp_path):
     script = tmp_path / "look.sh"
     script.write_text('#!/bin/sh\necho "$SWARMPERF_DB$PGPASSWORD$PGPASSFILE$PGSERVICEFILE" >> "$(dirname "$0")/seen"\n')

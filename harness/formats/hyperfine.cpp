@@ -11,6 +11,7 @@
 #include "harness/formats/json_records.h"
 #include "harness/formats/skipped_records.h"
 #include "harness/model/notices.h"
+#include "harness/support/secrets.h"
 
 namespace harness::hyperfine_format {
 namespace {
@@ -78,7 +79,7 @@ json times_of(const json& result, const std::string& name, const std::string& wh
 }
 
 void read_result(std::size_t number, const json& result, Record& record) {
-  const std::string name = full_name(name_of(result, "command", fmt::format("record {}: ", number)), result);
+  const std::string name = masked(full_name(name_of(result, "command", fmt::format("record {}: ", number)), result));
   const std::string where = at_record(number, name);
   std::vector<Finding> findings;
   const json times = times_of(result, name, where, findings);

@@ -15,6 +15,7 @@
 #include "harness/optimise/protected_files.h"
 #include "harness/process/errors/last_words.h"
 #include "harness/support/error.h"
+#include "harness/support/secrets.h"
 #include "harness/text/metric_direction.h"
 
 namespace referee {
@@ -415,7 +416,8 @@ void Referee::check(const IdeaOptions& options, TryResult& result) {
   if (options.rules.checks.empty()) return;
   double total_s = 0;
   for (const std::string& command : options.rules.checks) {
-    listener_.say("check  " + command);
+    const std::string shown = harness::masked(command);
+    listener_.say("check  " + shown);
     ShellResult check_run;
     // Checks run at low priority, like builds, because another work tree may be measuring.
     total_s += time_in_seconds([&] { check_run = shell_for_build(command, options.project, {}, check_timeout_s); });
@@ -424,7 +426,7 @@ void Referee::check(const IdeaOptions& options, TryResult& result) {
     throw_if_disk_is_full(fmt::format("the check '{}' failed", command), options.project);  // the idea isn't to blame
     const std::string last_output = last_words(check_run.errors.empty() ? check_run.output : check_run.errors);
     result.idea.answer = Answer::broken;
-    result.idea.reason = fmt::format("the check '{}' failed with exit code {}{}", command, check_run.exit,
+    result.idea.reason = fmt::format("the check '{}' failed with exit code {}{}", shown, check_run.exit,
                                      last_output.empty() ? "" : ": " + last_output);
     result.broken_by = Exit::benchmark;
     return;

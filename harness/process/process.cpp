@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <poll.h>
 #include <sched.h>
 #include <sys/ioctl.h>
@@ -32,6 +33,7 @@
 #include "harness/process/starting/pipe.h"
 #include "harness/process/starting/step_log.h"
 #include "harness/support/error.h"
+#include "harness/support/secrets.h"
 
 extern char** environ;
 
@@ -72,6 +74,7 @@ class Child {
  public:
   // If `log` is a file descriptor, it gets stdout and stderr.
   explicit Child(const Command& command, int log = -1) : command_(command), log_(log) {
+    remember_secrets_in(fmt::format("{}", fmt::join(command.arguments, " ")));
     std::vector<char*> arguments;
     std::string report = std::to_string(report_.write_end()),
                 file = launched() ? found_in_path(command.arguments[0]) : "";
@@ -143,7 +146,7 @@ class Child {
     const bool told = read(report_.read_end(), &report, sizeof report) == sizeof report;
     if (told) status = report.status;
     if (told && report.error != 0) {
-      outcome_.failure = "cannot start " + command_.arguments[0] + ": " + std::strerror(report.error);
+      outcome_.failure = "cannot start " + masked(command_.arguments[0]) + ": " + std::strerror(report.error);
     } else if (told) {
       used = report.used;
       outcome_.elapsed_ns = report.elapsed_ns;
@@ -223,6 +226,11 @@ class Child {
     while (pipe.read_end() >= 0 && poll(&ready, 1, 0) > 0) {
       const auto got = read(pipe.read_end(), buffer, sizeof buffer);
       if (got <= 0) return pipe.close_read();
+      if (command_.on_output) {
+        command_.on_output({buffer, std::size_t(got)});
+        if (!reaped_) return;
+        continue;
+      }
       into.append(buffer, std::size_t(got));
       if (into.size() <= limit) continue;
       if (end_when_over) return end(fmt::format("it printed more than {} MiB", limit >> 20));

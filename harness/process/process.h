@@ -26,6 +26,8 @@ struct Command {
   enum class Keep { nothing, whole, end, with_errors };
   Keep output = Keep::nothing;    // what to keep of stdout; `whole` fails beyond 16 MiB, `with_errors` beyond 64 MiB
   bool without_terminal = false;  // it can't open /dev/tty, where it would wait for an answer that nobody can give
+  // If set, it gets the output of `with_errors` piece by piece, without a limit, and the outcome has none.
+  std::function<void(std::string_view)> on_output = {};
 };
 
 struct Limits {

@@ -34,6 +34,7 @@
 #include "harness/process/starting/started_program.h"
 #include "harness/support/error.h"
 #include "harness/support/input_limits.h"
+#include "harness/support/secrets.h"
 #include "harness/support/whole_file.h"
 
 namespace harness {
@@ -49,7 +50,7 @@ std::string printed_warnings(const Outcome& outcome) {
     for (std::string line; warnings.size() < max_bytes && std::getline(lines, line);) {
       const std::size_t keyword_at = std::min({line.find("arning:"), line.find("WARN"), line.find("warn:")});
       if (keyword_at == std::string::npos) continue;
-      const std::string warning = without_escapes(line.substr(line.rfind(' ', keyword_at) + 1)) + "\n";
+      const std::string warning = quotable_line(line.substr(line.rfind(' ', keyword_at) + 1)) + "\n";
       if (warnings.find(warning) == std::string::npos) warnings += warning;
     }
   }
@@ -308,10 +309,11 @@ std::string declaring_files(const std::vector<Benchmark>& benchmarks) {
 Listing list_suite(const SuiteSpec& suite, const std::vector<std::string>& lane_arguments) {
   Listing listing = own_listing(suite, lane_arguments);
   for (Benchmark& b : listing.benchmarks) {
-    b.name = suite.prefix + without_own_folder(b.name, suite.folder);
+    b.name = masked_name(suite.prefix + without_own_folder(b.name, suite.folder));
     const bool is_named_after_suite = b.name.find(first_run_suffix) != std::string::npos;
     if (measures_first_runs(suite) && !is_named_after_suite) b.name += first_run_suffix;
   }
+  for (ListedSkip& skip : listing.skipped) skip.reason = masked(skip.reason);
   return listing;
 }
 
@@ -462,6 +464,7 @@ Launch PreparedLaunch::finish(const Outcome& outcome) const {
   Launch launch = without_results(outcome);
   for (const Benchmark& b : request_.benchmarks) launch.benchmarks.push_back(b.name);
   read_all(outcome, request_.benchmarks, launch);
+  launch.failure = masked(launch.failure);
   add_collision(outcome, launch);
   if (!launch.failure.empty()) refuse_full_disk(launch.benchmarks[0] + ": " + launch.failure);
   return launch;
@@ -477,6 +480,7 @@ std::vector<Launch> PreparedLaunch::finish_each(const Outcome& outcome) const {
     launch.impl = b.impl;
     launch.benchmarks = {b.name};
     read_all(outcome, std::span(&b, 1), launch);
+    launch.failure = masked(launch.failure);
     if (request_.compares_clocks)
       subtract_waiting(outcome.elapsed_ns - elapsed_without_waiting_ns(command_, outcome), launch);
     if (request_.is_plain) {
@@ -500,6 +504,11 @@ void PreparedLaunch::read_all(const Outcome& outcome, std::span<const Benchmark>
     launch.failure = ended;
     if (ended.empty()) read_program(outcome, benchmarks, launch);
     launch.has_unreadable_results = ended.empty() && !launch.failure.empty();
+    return;
+  }
+  std::error_code missing;
+  if (std::filesystem::file_size(question_ ? question_->answer : out_file_, missing) > max_result_bytes && !missing) {
+    launch.failure = fmt::format("its result file outgrew {} MiB", max_result_bytes >> 20);
     return;
   }
   if (question_) {

@@ -11,6 +11,7 @@
 #include "harness/report/sections.h"
 #include "harness/runs/summary.h"
 #include "harness/stats/summary.h"
+#include "harness/support/secrets.h"
 #include "harness/text/plural.h"
 #include "harness/text/printable_text.h"
 #include "harness/text/quantity.h"
@@ -108,6 +109,8 @@ json detail_rows(const std::string& text) {
   json rows = json::array();
   const json value = json::parse(text, nullptr, false);
   if (!value.is_discarded()) flatten(value, "", rows);
+  // Earlier versions stored commands and variables with their secrets, and reports are published.
+  for (json& row : rows) row[1] = masked(row[1].get<std::string>());
   return rows;
 }
 

@@ -5,6 +5,8 @@
 #include <stdexcept>
 #include <string>
 
+#include "harness/support/secrets.h"
+
 namespace harness {
 
 enum class Exit {
@@ -46,9 +48,10 @@ enum class Setting {
   suite,
 };
 
+// The text often quotes a command, an address or a program, so its secrets are masked.
 struct Error : std::runtime_error {
   Error(Exit code, const std::string& text, Setting about = Setting::none)
-      : std::runtime_error(text), exit(code), setting(about) {}
+      : std::runtime_error(masked(text)), exit(code), setting(about) {}
   Exit exit;
   Setting setting;
   bool is_interrupt() const { return exit == Exit::interrupted || exit == Exit::terminated; }

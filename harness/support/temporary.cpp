@@ -1,6 +1,7 @@
 #include "harness/support/temporary.h"
 
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -10,16 +11,37 @@
 #include <cerrno>
 #include <cstdint>
 #include <cstdlib>
+#include <cstring>
 #include <filesystem>
 #include <map>
 #include <mutex>
+#include <random>
 
 #include "harness/support/error.h"
+#include "harness/support/hash_text.h"
 
 namespace harness {
 namespace {
 
-std::string temporary_path_template() { return (std::filesystem::temp_directory_path() / "swarmperf-XXXXXX").string(); }
+namespace fs = std::filesystem;
+
+fs::path temporary_root() {
+  const char* const chosen = std::getenv("TMPDIR");
+  return chosen != nullptr && *chosen != 0 ? chosen : "/tmp";
+}
+
+// A name ends with a checksum, so that a user's swarmperf-backup isn't taken for ours. It's short, because the paths of
+// a suite's sockets include it.
+constexpr std::string_view folder_prefix = "swarmperf-";
+constexpr std::size_t random_digits = 5, checksum_digits = 4;
+
+std::string folder_name_for(const std::string& digits) {
+  return std::string(folder_prefix) + digits + hash_text(digits).substr(0, checksum_digits);
+}
+
+bool is_our_folder_name(const std::string& name) {
+  return name.starts_with(folder_prefix) && name == folder_name_for(name.substr(folder_prefix.size(), random_digits));
+}
 
 // A program that failed has often removed the file that didn't fit, so a disk with less free space than this counts as
 // full.
@@ -33,38 +55,30 @@ bool is_disk_nearly_full(const std::string& folder) {
          (disk.f_files > 0 && disk.f_ffree == 0);
 }
 
-[[noreturn]] void throw_cannot_create(const char* what, const std::string& path) {
-  refuse_full_disk(std::string("cannot make a temporary ") + what);
-  throw Error(Exit::internal,
-              std::string("cannot make a temporary ") + what + " in " + path + "; set TMPDIR to a folder with room");
+[[noreturn]] void throw_cannot_create(const char* what) {
+  const int reason = errno;
+  const bool is_full = reason == ENOSPC || reason == EDQUOT;
+  if (is_full) refuse_full_disk(fmt::format("cannot make a temporary {}", what));
+  throw Error(is_full ? Exit::store : Exit::usage,
+              fmt::format("cannot make a temporary {} in {}: {}; set TMPDIR to a folder that you can write to", what,
+                          temporary_root().string(), std::strerror(reason)));
 }
 
 int open_folder(const std::string& path) { return open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC | O_NOFOLLOW); }
 
-// Removes the empty folders of processes that were killed. A live process keeps its folders locked.
-void remove_abandoned(const std::filesystem::path& folder) {
-  const std::string folder_prefix = "swarmperf-";
-  std::error_code ignored;
-  for (std::filesystem::directory_iterator at(folder, ignored), end; !ignored && at != end; at.increment(ignored)) {
-    const std::string name = at->path().filename();
-    if (!name.starts_with(folder_prefix) || name.size() != folder_prefix.size() + 6) continue;
-    const int fd = open_folder(at->path());
-    if (fd < 0) continue;
-    if (flock(fd, LOCK_EX | LOCK_NB) == 0) rmdir(at->path().c_str());  // fails unless it's empty
-    close(fd);
+// Tools such as Go make the folders of their caches read-only.
+void remove_folder(const fs::path& folder) {
+  std::error_code failed, ignored;
+  fs::remove_all(folder, failed);
+  if (!failed) return;
+  for (fs::recursive_directory_iterator at(folder, failed), end; !failed && at != end; at.increment(failed)) {
+    if (fs::is_directory(at->symlink_status(ignored)))
+      fs::permissions(at->path(), fs::perms::owner_all, fs::perm_options::add, ignored);
   }
+  fs::remove_all(folder, ignored);
 }
 
 std::mutex temporary_folders_mutex;
-
-void remove_abandoned_once() {
-  static std::filesystem::path cleaned_folder;
-  const std::lock_guard lock(temporary_folders_mutex);
-  std::error_code ignored;
-  const std::filesystem::path folder = std::filesystem::temp_directory_path(ignored);
-  if (folder != cleaned_folder) remove_abandoned(folder);
-  cleaned_folder = folder;
-}
 
 // Maps each folder to its lock. The map is never destroyed, because static variables that were created before it may
 // still own folders at exit.
@@ -74,10 +88,15 @@ std::map<std::string, int>& temporary_folder_locks() {
 }
 
 std::string temporary_folder() {
-  remove_abandoned_once();
+  static std::once_flag is_cleaned;  // Programs with the engine don't have the command's main().
+  std::call_once(is_cleaned, remove_abandoned_folders);
   while (true) {
-    std::string path = temporary_path_template();
-    if (mkdtemp(path.data()) == nullptr) throw_cannot_create("folder", path);
+    const std::string digits = fmt::format("{:08x}", std::random_device()()).substr(0, random_digits);
+    std::string path = temporary_root() / folder_name_for(digits);
+    if (mkdir(path.c_str(), S_IRWXU) != 0) {
+      if (errno == EEXIST) continue;
+      throw_cannot_create("folder");
+    }
     const int fd = open_folder(path);
     if (fd < 0 && errno == ENOENT) continue;  // another process removed it before it was opened
     struct stat info = {};
@@ -93,12 +112,36 @@ std::string temporary_folder() {
 
 }  // namespace
 
+// Files share a folder, so that they're removed with it if this process is killed.
 std::string temporary_file() {
-  std::string path = temporary_path_template();
+  static std::mutex mutex;
+  static std::map<fs::path, TemporaryFolder> folder_in;
+  const std::lock_guard lock(mutex);
+  const std::string& folder = folder_in[temporary_root()].path;
+  mkdir(folder.c_str(), S_IRWXU);  // A cleaner of /tmp may have removed it while it was empty.
+  std::string path = folder + "/XXXXXX";
   const int fd = mkstemp(path.data());
-  if (fd < 0) throw_cannot_create("file", path);
+  if (fd < 0) throw_cannot_create("file");
   close(fd);
   return path;
+}
+
+// A live process keeps its folders locked.
+void remove_abandoned_folders() {
+  std::error_code failed, ignored;
+  for (fs::directory_iterator at(temporary_root(), failed), end; !failed && at != end; at.increment(failed)) {
+    if (!is_our_folder_name(at->path().filename())) continue;
+    const int fd = open_folder(at->path());
+    if (fd < 0) continue;
+    struct stat info = {};
+    if (fstat(fd, &info) == 0 && info.st_uid == geteuid() && flock(fd, LOCK_EX | LOCK_NB) == 0) {
+      // If TMPDIR is long, suites reach their folders through links (private_folders.cpp).
+      const fs::path link = "/tmp" / at->path().filename();
+      if (fs::read_symlink(link, ignored) == at->path()) fs::remove(link, ignored);
+      remove_folder(at->path());
+    }
+    close(fd);
+  }
 }
 
 void refuse_full_disk(const std::string& failed, const std::string& folder, const std::string& variable) {
@@ -107,16 +150,12 @@ void refuse_full_disk(const std::string& failed, const std::string& folder, cons
                                " to another folder");
 }
 
-void refuse_full_disk(const std::string& failed) {
-  std::error_code ignored;
-  refuse_full_disk(failed, std::filesystem::temp_directory_path(ignored).string(), "TMPDIR");
-}
+void refuse_full_disk(const std::string& failed) { refuse_full_disk(failed, temporary_root().string(), "TMPDIR"); }
 
 TemporaryFolder::TemporaryFolder() : path(temporary_folder()) {}
 
 TemporaryFolder::~TemporaryFolder() {
-  std::error_code ignored;
-  std::filesystem::remove_all(path, ignored);
+  remove_folder(path);
   const std::lock_guard lock(temporary_folders_mutex);
   if (const auto held = temporary_folder_locks().find(path); held != temporary_folder_locks().end()) {
     if (held->second >= 0) close(held->second);

@@ -5,7 +5,8 @@
 
 namespace harness {
 
-// Creates an empty file. The caller has to remove it.
+// Creates an empty file. The caller has to remove it. This and TemporaryFolder throw Error(usage) if TMPDIR is
+// unusable.
 std::string temporary_file();
 
 struct TemporaryFolder {
@@ -15,6 +16,9 @@ struct TemporaryFolder {
   ~TemporaryFolder();
   const std::string path;
 };
+
+// Removes the temporary folders that killed processes of this user have left.
+void remove_abandoned_folders();
 
 // Throws Error(store) if the disk of `folder` is full. Call it after another program has failed, because few programs
 // report a full disk themselves. The message begins with `failed`, and suggests setting `variable` to another folder.

@@ -18,7 +18,7 @@ namespace fs = std::filesystem;
 void make_folders_and_die(int folders) {
   const pid_t process = fork();
   if (process == 0) {
-    for (int i = 0; i < folders; ++i) new TemporaryFolder;
+    for (int i = 0; i < folders; ++i) std::ofstream((new TemporaryFolder)->path + "/file") << "x";
     kill(getpid(), SIGKILL);
   }
   waitpid(process, nullptr, 0);
@@ -37,8 +37,11 @@ TEST(TemporaryFolder, IsRemovedByALaterProcessIfItsOwnerWasKilled) {
   setenv("TMPDIR", folder.c_str(), 1);
   make_folders_and_die(3);
   EXPECT_EQ(count_folder_entries(folder), 4U);
-  make_folders_and_die(1);
-  EXPECT_EQ(count_folder_entries(folder), 2U) << "its own, and one that isn't empty";
+  {
+    const TemporaryFolder in_use;
+    remove_abandoned_folders();
+    EXPECT_EQ(count_folder_entries(folder), 2U) << "one that's in use, and one that isn't ours";
+  }
   before == nullptr ? unsetenv("TMPDIR") : setenv("TMPDIR", original.c_str(), 1);
   fs::remove_all(folder);
 }

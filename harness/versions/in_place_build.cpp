@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
+#include <memory>
 #include <nlohmann/json.hpp>
 #include <set>
 #include <span>
@@ -17,7 +19,7 @@
 #include "harness/model/notices.h"
 #include "harness/process/starting/started_program.h"
 #include "harness/support/hash_text.h"
-#include "harness/support/whole_file.h"
+#include "harness/support/secrets.h"
 
 namespace harness {
 
@@ -107,6 +109,17 @@ std::optional<Finding> stale_program_warning(const std::vector<SuiteSpec>& suite
   return std::nullopt;
 }
 
+// Returns the file's own hash. An argument may be an input of many gigabytes, so it's read in pieces.
+std::string add_file_to_hash(const fs::path& path, XXH3_state_t* all) {
+  const std::unique_ptr<XXH3_state_t, decltype(&XXH3_freeState)> own(XXH3_createState(), XXH3_freeState);
+  XXH3_128bits_reset(own.get());
+  std::ifstream file(path, std::ios::binary);
+  for (char part[1 << 16]; file.read(part, sizeof part), file.gcount() > 0;) {
+    for (XXH3_state_t* state : {all, own.get()}) XXH3_128bits_update(state, part, std::size_t(file.gcount()));
+  }
+  return hash_text(XXH3_128bits_digest(own.get()));
+}
+
 }  // namespace
 
 Build build_in_place(const std::string& label, const std::string& folder,
@@ -129,16 +142,14 @@ Build build_in_place(const std::string& label, const std::string& folder,
         all_executables_exist = all_executables_exist && !is_executable;
         continue;
       }
-      const std::string bytes = whole_file(path.string()).value_or("");
-      XXH3_128bits_update(state, bytes.data(), bytes.size());
-      fingerprint += hash_text(bytes);
+      fingerprint += add_file_to_hash(path, state);
       files.push_back(file);
     }
   }
   const XXH128_hash_t hash = XXH3_128bits_digest(state);
   XXH3_freeState(state);
   Build build;
-  build.label = label;
+  build.label = masked(label);
   build.key = std::string(in_place_key_prefix) + hash_text(hash);
   build.details =
       nlohmann::json{{"files", files}, {"runs", all_executables_exist ? hash_text(fingerprint) : ""}}.dump();

@@ -10,6 +10,7 @@
 #include "harness/process/starting/started_program.h"
 #include "harness/process/starting/typed_command.h"
 #include "harness/support/error.h"
+#include "harness/support/secrets.h"
 #include "harness/versions/in_place_build.h"
 #include "harness/versions/target_suites.h"
 
@@ -45,7 +46,7 @@ bool is_command_of(const SuiteSpec& suite, const SuiteSpec& typed) {
 SuiteSpec suite_of(const std::string& command, const char* whose, const MeasurementOptions& measuring) {
   SuiteSpec suite;
   suite.kind = measuring.suite_kind;
-  suite.name = is_whole_program(suite.kind) ? command : "suite";  // which is what the one benchmark is called
+  suite.name = is_whole_program(suite.kind) ? masked(command) : "suite";  // which is what the one benchmark is called
   suite.numbers = measuring.numbers;
   suite.prepare = measuring.prepare;
   suite.server = measuring.server;

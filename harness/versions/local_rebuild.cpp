@@ -14,8 +14,8 @@
 #include "harness/process/starting/built_by.h"
 #include "harness/process/starting/shell.h"
 #include "harness/support/error.h"
-#include "harness/support/temporary.h"
-#include "harness/support/whole_file.h"
+#include "harness/support/input_limits.h"
+#include "harness/support/secrets.h"
 #include "harness/versions/commit_version.h"
 #include "harness/versions/needed_suites.h"
 #include "harness/versions/target_suites.h"
@@ -27,16 +27,13 @@ namespace {
 void run_suite_build(const BuiltBy& built_by, const std::vector<std::string>& commands, const std::string& project,
                      Listener& listener) {
   constexpr double limit_s = 3600;
-  listener.say(fmt::format("Building {}: {}", built_by.suite, built_by.command));
-  const TemporaryFolder folder;
-  const std::string log = folder.path + "/log";
+  listener.say(fmt::format("Building {}: {}", built_by.suite, masked(built_by.command)));
   for (const std::string& command : commands) {
-    const ShellResult result = shell_for_build("{ " + command + "\n} > " + harness::quoted(log) + " 2>&1", project, {},
-                                               limit_s, log, [&](const std::string& line) { listener.say(line); });
+    const ShellResult result =
+        shell_for_build(command, project, {}, limit_s, "", [&](const std::string& line) { listener.say(line); });
     if (result.exit == 0) continue;
-    const std::string output = whole_file(log).value_or("") + result.errors;
     throw Error(Exit::build, fmt::format("suite {}: {} failed:\n{}...\n{}", built_by.suite, built_by.command,
-                                         first_error(output), last_lines(output, 4)));
+                                         first_error(result.output), last_lines(result.output, 4)));
   }
 }
 
@@ -47,7 +44,7 @@ void rebuild_suites_here(const std::string& command, Rebuild when, Listener& lis
   if (project.empty()) return;
   const Config config = read_config(project, WithoutSuites::accepted).value_or(Config());
   // Config only stores the commands that `built_by` expands to, so read the key from the file again.
-  const toml::table document = parse_toml(whole_file(file).value_or(""), file);
+  const toml::table document = parse_toml(limited_file(file).value_or(""), file);
   for (std::size_t i = 0; i < config.suites.size(); ++i) {
     const SuiteSpec& suite = config.suites[i];
     const auto entry = document["suite"][i];

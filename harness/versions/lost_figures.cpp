@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "harness/process/scripts/script_suite.h"
+#include "harness/support/secrets.h"
 #include "harness/support/trimmed.h"
 #include "harness/support/whole_file.h"
 #include "harness/versions/benchmark_files.h"
@@ -85,7 +86,7 @@ void fail_lost_figures_of(const Arm& base, const Arm& head, std::vector<gate::Ev
       row->obstacle = gate::Obstacle{
           VerdictKind::failed,
           fmt::format("head: the script no longer reports it; run {} to see why. If that's intended, {} in bench.toml",
-                      fmt::join(head.suite.command, " "),
+                      masked(fmt::format("{}", fmt::join(head.suite.command, " "))),
                       is_listed ? "update `figures`" : "list the remaining ones under `figures`")};
     }
   }

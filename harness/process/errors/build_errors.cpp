@@ -19,21 +19,26 @@ constexpr std::size_t max_error_lines = 6;  // for one error, including the sour
 // Matches "x.cpp:1:2: error: ", "CMake Error at", "ld: cannot find -lz", "error[E0425]:", "Error [ERR_X]:",
 // "make: *** No rule", "ninja: error: ", Maven's "[ERROR] ", Go's "./x.go:1:2: ", pnpm's " ERR_PNPM_X " and " ERROR ",
 // and the warning that pnpm prints before it crashes. pnpm puts thin spaces around its markers.
-const std::regex& build_error_pattern() {
+bool is_build_error(const std::string& line) {
   static const std::regex pattern(
       R"((^|[\s:])(fatal )?([Ee]rror|ERROR)( ?\[\w+\]| \w+\d+)?:|^CMake Error|undefined reference to)"
       R"(|^\w*Error: |: cannot find |: not found$|No rule to make target|command not found)"
       R"(|^\S+\.go:\d+:\d+: |ERR_PNPM_|^\W{1,3}ERROR\W)"
       R"(|requires at least Node\.js)");
-  return pattern;
+  return may_have_error(line) && std::regex_search(line, pattern);
+}
+
+bool is_configuration_warning(const std::string& line) {
+  return (line.starts_with("CMake Warning") && !line.starts_with("CMake Warning (dev)")) ||
+         line.starts_with("WARNING: ") || line.starts_with("configure: WARNING: ");
 }
 
 bool is_maven_advice(const std::string& line) {
   return line.starts_with("[ERROR] -> [Help") || line.starts_with("[ERROR] To see the full");
 }
 
-// Returns the first messages that match the pattern, each with its continuation lines.
-std::vector<std::string> matching_messages(std::istringstream& lines, const std::regex& pattern,
+// Returns the first messages whose first line matches, each with its continuation lines.
+std::vector<std::string> matching_messages(std::istringstream& lines, bool (*matches)(const std::string&),
                                            std::size_t max_messages) {
   std::vector<std::string> messages;
   std::size_t line_count = 0;  // lines in the current message; 0 once it has ended
@@ -45,10 +50,10 @@ std::vector<std::string> matching_messages(std::istringstream& lines, const std:
     if (line_count > 0 && (!is_continuation || line_count == max_error_lines)) line_count = 0;
     if (line_count == 0) {
       if (messages.size() == max_messages) break;
-      if (!std::regex_search(line, pattern)) continue;
+      if (!matches(line)) continue;
       messages.emplace_back();
     }
-    messages.back() += line + "\n";
+    messages.back() += quotable_line(line) + "\n";
     ++line_count;
   }
   return messages;
@@ -62,6 +67,8 @@ std::string npm_error(const std::string& output) {
   std::size_t count = 0;
   std::smatch match;
   for (std::string line; count < 3 && std::getline(lines, line);) {
+    if (!line.starts_with("npm ")) continue;
+    line = without_escapes(line);
     if (!std::regex_match(line, match, npm_line)) continue;
     const std::string text = match[2];
     if (text.starts_with("code ") || text.starts_with("A complete log") || text.find(' ') == std::string::npos)
@@ -85,9 +92,15 @@ std::string gradle_error(const std::string& output) {
 
 }  // namespace
 
+bool may_have_error(std::string_view output) {
+  constexpr std::string_view markers[] = {"rror",    "ERR",  "undefined reference", "cannot find", "not found",
+                                          "No rule", ".go:", "at least Node"};
+  return std::ranges::any_of(markers, [&](std::string_view marker) { return output.find(marker) != output.npos; });
+}
+
 std::string first_error(const std::string& output) {
   std::istringstream lines(output);
-  const std::vector<std::string> found = matching_messages(lines, build_error_pattern(), 1);
+  const std::vector<std::string> found = matching_messages(lines, is_build_error, 1);
   if (!found.empty()) return found[0];
   const std::string from_npm = npm_error(output);
   return from_npm.empty() ? gradle_error(output) : from_npm;
@@ -95,10 +108,9 @@ std::string first_error(const std::string& output) {
 
 std::string configuration_warnings(const std::string& output) {
   constexpr std::size_t max_messages = 3;
-  static const std::regex warning_pattern(R"(^CMake Warning(?! \(dev\))|^(configure: )?WARNING: )");
   std::istringstream lines(output);
   std::string text;
-  for (const std::string& message : matching_messages(lines, warning_pattern, max_messages)) text += message;
+  for (const std::string& message : matching_messages(lines, is_configuration_warning, max_messages)) text += message;
   while (text.ends_with('\n')) text.pop_back();
   return text;
 }
@@ -157,10 +169,10 @@ std::string last_lines(const std::string& text, int count) {
   for (std::string line; std::getline(lines, line);) {
     line = without_escapes(line);
     if (!line.empty()) kept.push_back(line);
+    if (std::ssize(kept) > count) kept.erase(kept.begin());
   }
   std::string out;
-  for (std::size_t i = kept.size() - std::min(kept.size(), std::size_t(count)); i < kept.size(); ++i)
-    out += (out.empty() ? "" : "\n") + kept[i];
+  for (const std::string& line : kept) out += (out.empty() ? "" : "\n") + quotable_line(line);
   return out;
 }
 

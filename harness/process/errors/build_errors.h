@@ -3,8 +3,12 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 namespace harness {
+
+// A quick test before first_error(), whose regular expression would need minutes for a long log.
+bool may_have_error(std::string_view output);
 
 // Returns the first error with its continuation lines, each ending in a newline, or "" if none is recognised.
 std::string first_error(const std::string& output);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/process/errors/terminal_text.h"
+#include "harness/support/secrets.h"
 
 namespace harness {
 namespace {
@@ -32,16 +33,18 @@ std::string without_escapes(const std::string& line) {
   return out.substr(0, std::min(end == std::string::npos ? 0 : end + 1, line_bytes_max));
 }
 
+std::string quotable_line(const std::string& line) { return without_escapes(masked(final_line(line))); }
+
 std::string panic_in(const std::string& text) {
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
-    line = without_escapes(line);
+    line = quotable_line(line);
     const bool is_go = line.starts_with("panic: ") || line.starts_with("fatal error: ");
     if (is_go && text.find("\ngoroutine ") != std::string::npos) return line;
     const std::size_t at = line.find(" panicked at ");
     if (at == std::string::npos || line.find("thread '") > at) continue;
     std::string message;  // since Rust 1.73, it has a line of its own
-    if (line.ends_with(':') && std::getline(lines, message)) line += " " + without_escapes(message);
+    if (line.ends_with(':') && std::getline(lines, message)) line += " " + quotable_line(message);
     return line.substr(at + 1);
   }
   return "";
@@ -53,7 +56,7 @@ std::string last_words(const std::string& errors) {
   bool by_node = false;
   std::istringstream lines(errors);
   for (std::string line; std::getline(lines, line);) {
-    line = without_escapes(line);
+    line = quotable_line(line);
     if (line.starts_with("Load Average: ") || line.starts_with("***WARNING*** ")) {
       said.clear();
     } else if (!is_below_an_error(line)) {

@@ -10,6 +10,9 @@ namespace harness {
 // Returns a line of output without colours and trailing spaces, cut to 2,000 bytes.
 std::string without_escapes(const std::string& line);
 
+// The same for a line that a message quotes, so its secrets are masked.
+std::string quotable_line(const std::string& line);
+
 // Returns the first panic of Rust or Go in the text, with its message, or "". A stack follows it, so it's never last.
 std::string panic_in(const std::string& text);
 

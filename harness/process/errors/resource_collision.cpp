@@ -21,7 +21,7 @@ std::string find_collision_error(const std::string& text) {
     const std::string lower = lower_case(line);
     if (std::ranges::none_of(phrases, [&](std::string_view phrase) { return lower.find(phrase) != std::string::npos; }))
       continue;
-    return without_escapes(line.substr(line.find_first_not_of(" \t")));
+    return quotable_line(line.substr(line.find_first_not_of(" \t")));
   }
   return "";
 }

@@ -12,6 +12,7 @@
 #include "harness/process/errors/last_words.h"
 #include "harness/process/server/load_tools.h"
 #include "harness/process/starting/private_folders.h"
+#include "harness/support/secrets.h"
 #include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"
 
@@ -46,7 +47,7 @@ std::string last_output_lines(const std::string& output) {
   std::vector<std::string> lines;
   std::istringstream text(output);
   for (std::string line; std::getline(text, line);) {
-    line = without_escapes(line);
+    line = quotable_line(line);
     if (line.find_first_not_of(" \t-=~^") != std::string::npos) lines.push_back(std::move(line));
   }
   const std::string exception = last_exception_line(lines), error = last_words(output);
@@ -129,7 +130,7 @@ void RunningServer::fail(std::string why, bool with_output) {
   }
   // Go names the client's port, which differs each time.
   why = std::regex_replace(why, std::regex(R"(panic serving \S+ )"), "panic: ");
-  ServerFailure failure(with_each_replaced(std::move(why), std::to_string(port_.number()), "{port}"));
+  ServerFailure failure(with_each_replaced(masked(why), std::to_string(port_.number()), "{port}"));
   failure.output = output;
   throw failure;
 }

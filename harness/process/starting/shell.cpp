@@ -6,15 +6,15 @@
 #include <condition_variable>
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
 #include <iterator>
 #include <mutex>
 #include <string_view>
 #include <thread>
 
-#include "harness/process/errors/build_errors.h"
+#include "harness/process/errors/build_log.h"
 #include "harness/process/machine/machine.h"
 #include "harness/process/machine/machine_queue.h"
+#include "harness/support/secrets.h"
 #include "harness/text/build_display.h"
 
 namespace harness {
@@ -60,7 +60,7 @@ bool has_only_literal_words(std::string_view line) {
 
 ShellResult result_of(const Command& command, double limit_s) {
   Outcome outcome = run(command, {limit_s, "", 0});
-  ShellResult result{outcome.exit, std::move(outcome.output), std::move(outcome.errors)};
+  ShellResult result{outcome.exit, std::move(outcome.output), masked(outcome.errors)};
   if (!outcome.failure.empty()) {
     result.exit = 1;
     result.errors += outcome.failure;
@@ -95,14 +95,13 @@ void turn_questions_off(Command& command) {
     set(name, "false");  // as outside of CI
 }
 
-std::string last_line_of_log(const std::string& log) {
-  constexpr std::streamoff most_bytes = 4096;
-  constexpr std::size_t longest = 200;
-  std::ifstream file(log, std::ios::binary | std::ios::ate);
-  file.seekg(std::max<std::streamoff>(0, std::streamoff(file.tellg()) - most_bytes));
-  std::string text(std::istreambuf_iterator<char>(file), {});
-  std::ranges::replace(text, '\r', '\n');  // a progress bar redraws its line
-  return last_lines(text, 1).substr(0, longest);
+Command build_command_for(const std::string& line, const std::string& folder,
+                          const std::map<std::string, std::string>& added, Command::Keep kept) {
+  Command command = command_for(line, folder, added, kept);
+  command.gives_way = true;
+  command.cores = unclaimed(machine_users(), allowed_cores());
+  turn_questions_off(command);
+  return command;
 }
 
 }  // namespace
@@ -122,17 +121,16 @@ ShellResult shell(const std::string& line, const std::string& folder, const std:
 
 ShellResult shell_for_build(const std::string& line, const std::string& folder,
                             const std::map<std::string, std::string>& added, double limit_s) {
-  Command command = command_for(line, folder, added, Command::Keep::end);
-  command.gives_way = true;
-  command.cores = unclaimed(machine_users(), allowed_cores());
-  turn_questions_off(command);
-  return result_of(command, limit_s);
+  return result_of(build_command_for(line, folder, added, Command::Keep::end), limit_s);
 }
 
 ShellResult shell_for_build(const std::string& line, const std::string& folder,
                             const std::map<std::string, std::string>& added, double limit_s, const std::string& log,
                             const std::function<void(const std::string&)>& say, double every_s) {
-  const std::jthread reporter([&](const std::stop_token& stop) {
+  BuildLog printed(log);
+  Command command = build_command_for(line, folder, added, Command::Keep::with_errors);
+  command.on_output = [&](std::string_view output) { printed.add(output); };
+  std::jthread reporter([&](const std::stop_token& stop) {
     std::mutex mutex;
     std::condition_variable_any ended;
     std::unique_lock lock(mutex);
@@ -141,7 +139,7 @@ ShellResult shell_for_build(const std::string& line, const std::string& folder,
     const std::chrono::duration<double> interval(display ? display_every_s : every_s);
     while (!ended.wait_for(lock, stop, interval, [&] { return stop.stop_requested(); })) {
       try {
-        const std::string last = last_line_of_log(log);
+        const std::string last = printed.last_line();
         if (display) {
           display(last.empty() ? "building" : last);
         } else if (!last.empty()) {
@@ -152,7 +150,11 @@ ShellResult shell_for_build(const std::string& line, const std::string& folder,
       }
     }
   });
-  return shell_for_build(line, folder, added, limit_s);
+  ShellResult result = result_of(command, limit_s);
+  reporter = {};
+  printed.add(result.errors);
+  result.output = printed.finish();
+  return result;
 }
 
 }  // namespace harness

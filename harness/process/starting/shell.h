@@ -13,7 +13,7 @@ namespace harness {
 struct ShellResult {
   int exit = 0;
   std::string output;  // stdout, or its end, without the last newline
-  std::string errors;  // the end of stderr
+  std::string errors;  // the end of stderr, with its secrets masked
 };
 
 // Doesn't pass on the variables that tie git to one repository, which git sets for its hooks, unless they're in
@@ -27,8 +27,9 @@ ShellResult shell(const std::string& line, const std::string& folder = "",
 ShellResult shell_for_build(const std::string& line, const std::string& folder,
                             const std::map<std::string, std::string>& added, double limit_s);
 
-// The same for a line that writes its output to the file `log`, whose last line goes to the progress display. If this
-// process has none, `say` gets it every `every_s` seconds, from another thread.
+// The same with a log (build_log.h). The result's `output` has what it kept of stdout and stderr, and so does the file
+// `log`, unless that's "". The last line goes to the progress display. If this process has none, `say` gets it every
+// `every_s` seconds, from another thread.
 ShellResult shell_for_build(const std::string& line, const std::string& folder,
                             const std::map<std::string, std::string>& added, double limit_s, const std::string& log,
                             const std::function<void(const std::string&)>& say, double every_s = 15);

@@ -33,8 +33,8 @@ TEST(Shell, ShowsTheLastLineOfABuildThatWaits) {
     std::ofstream(folder.path + "/seen").close();
   };
   const ShellResult result =
-      shell_for_build(R"(printf 'one\n10 %%\rProceed? ' > log; until [ -e seen ]; do sleep 0.01; done)", folder.path,
-                      {}, 20, folder.path + "/log", say, 0.01);
+      shell_for_build(R"(printf 'one\n10 %%\rProceed? '; until [ -e seen ]; do sleep 0.01; done)", folder.path, {}, 20,
+                      folder.path + "/log", say, 0.01);
   EXPECT_EQ(result.exit, 0);
   EXPECT_EQ(shown, "  Proceed?");
 }

@@ -11,6 +11,7 @@
 
 #include "harness/process/process.h"
 #include "harness/process/starting/shell.h"
+#include "harness/support/secrets.h"
 
 namespace harness {
 namespace {
@@ -125,10 +126,11 @@ std::string shell_syntax_warning(const std::string& line, bool takes_arguments) 
   }
   const auto word = std::ranges::find_if(words, would_shell_change);
   if (word == words.end()) return "";
+  const std::string shown = masked(line);
   return fmt::format(
       "{} is passed to the program as it is, because no shell runs this command. If that's intended, put it in single "
       "quotes; otherwise write: sh -c {}",
-      *word, takes_arguments ? harness::quoted(line + " \"$@\"") + " sh" : harness::quoted(line));
+      masked(*word), takes_arguments ? harness::quoted(shown + " \"$@\"") + " sh" : harness::quoted(shown));
 }
 
 std::vector<std::string> command_arguments(const std::string& line, bool takes_arguments) {

@@ -44,6 +44,7 @@
 
 #include "harness/process/clocks/fair_clock/tracing.h"
 #include "harness/process/starting/busybox.h"
+#include "harness/process/starting/hidden_variables.h"
 #include "harness/process/starting/interrupt.h"
 #include "harness/process/starting/step_log.h"
 #include "harness/process/tracing/breakpoint_tracer.h"
@@ -404,6 +405,7 @@ void exec_traced_command(const Command& command, int output) {
   if (!command.cores.empty()) sched_setaffinity(0, sizeof cores, &cores);
   if (!command.folder.empty() && chdir(command.folder.c_str()) != 0) _exit(127);
   for (const std::string& name : command.removed) unsetenv(name.c_str());
+  for (const std::string& name : hidden_variables()) unsetenv(name.c_str());
   for (const auto& [name, value] : command.added) setenv(name.c_str(), value.c_str(), 1);
   setenv(fair_clock::tracer_variable, ("/proc/" + std::to_string(getppid()) + "/schedstat").c_str(), 1);
   // LeakSanitizer uses ptrace itself, and a process can have only one tracer.

@@ -1,22 +1,23 @@
-// Parses and masks the address of a shared database, which users can give wherever a database file is accepted:
-// postgresql://USER:PASSWORD@HOST:PORT/DATABASE?OPTIONS
+// The address of a shared database, which users can give wherever a database file is accepted. It has either of libpq's
+// forms: postgresql://USER@HOST:PORT/DATABASE?OPTIONS, or "host=HOST dbname=DATABASE".
 #pragma once
 
 #include <string>
 #include <string_view>
 
+#include "harness/support/secrets.h"
+
 namespace harness {
 
 bool is_shared(std::string_view db);
 
-// Returns `text` with the password of every such address replaced by ***. Passwords must never be shown or stored.
-std::string masked(std::string_view text);
+// Returns an address with *** for its passwords, or a file's name as it is. It may throw as check_address() does.
+std::string shown_address(const std::string& db);
 
 // Throws Error(usage) for a mistyped address that isn't a file either, such as postgres//HOST/DATABASE.
 void reject_mistyped_address(const std::string& db);
 
-// Throws Error(usage) if the address is ambiguous or wrongly encoded. libpq's own error message might quote a part of
-// the password, and masked() wouldn't recognise that part.
+// Throws Error(usage) if libpq can't read the address, or would take a part of the password for something else.
 void check_address(const std::string& address);
 
 // Rewrites the address for an older libpq (`version` is PQlibVersion()). Hosted databases use newer options:

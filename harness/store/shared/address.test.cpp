@@ -36,11 +36,21 @@ TEST(Address, NewOptionsAreRewrittenForAnOlderLibpq) {
   EXPECT_EQ(address_for_libpq("postgresql://me@host/x", 150000, "/ca"), "postgresql://me@host/x");
 }
 
-TEST(MaskedAddress, HidesPasswordsWithQuotesAndSpaces) {
-  EXPECT_EQ(masked("postgresql://me:pa'ss@host/x"), "postgresql://me:***@host/x");
-  EXPECT_EQ(masked("cannot open 'postgresql://me:pa ss\"@host/x': no"), "cannot open 'postgresql://me:***@host/x': no");
-  EXPECT_EQ(masked("\"postgresql://host/x?password=pa'ss\" failed"), "\"postgresql://host/x?password=***\" failed");
-  EXPECT_EQ(masked("postgresql://host:5432/x, ask a@example.org"), "postgresql://host:5432/x, ask a@example.org");
+TEST(Address, NewKeywordsAreRewrittenForAnOlderLibpq) {
+  EXPECT_EQ(address_for_libpq("sslnegotiation=direct host=db sslrootcert=system user=me", 150000, "/ca"),
+            "host=db sslrootcert=/ca sslmode=verify-full user=me");
+}
+
+TEST(Address, KeywordsAreToldFromFileNames) {
+  for (const char* db : {"host=db", "service=shop", " sslmode = require dbname=shop", "hots=db password=x"})
+    EXPECT_TRUE(is_shared(db)) << db;
+  for (const char* db : {"os=linux.db", "./host=db", "results/host=a.db", "my results.db"})
+    EXPECT_FALSE(is_shared(db)) << db;
+  EXPECT_THROW(reject_mistyped_address("Host=db;Password=hunter2"), Error);
+}
+
+TEST(Address, TheLocalCopyKeepsItsName) {
+  EXPECT_EQ(file_name_of("postgresql://me:pa'ss@/shop?host=/nowhere&password=x"), "shop-d7c0c4d31d0b.db");
 }
 
 }  // namespace

@@ -97,6 +97,18 @@ void disable_nss_modules() {
 
 }  // namespace
 
+std::optional<std::vector<ConnectionOption>> parse_connection_string(const std::string& address) {
+  const std::string compatible_address = address_for_libpq(address, PQlibVersion(), trusted_authorities());
+  const std::unique_ptr<PQconninfoOption, decltype(&PQconninfoFree)> parsed(
+      PQconninfoParse(compatible_address.c_str(), nullptr), PQconninfoFree);
+  if (!parsed) return std::nullopt;
+  std::vector<ConnectionOption> options;
+  for (const PQconninfoOption* option = parsed.get(); option->keyword != nullptr; ++option) {
+    if (option->val != nullptr) options.push_back({option->keyword, option->val, *option->dispchar == '*'});
+  }
+  return options;
+}
+
 struct Server::Open {
   PGconn* connection;
   std::string masked_db_address;
@@ -159,7 +171,7 @@ struct Server::Open {
   }
 };
 
-Server::Server(const std::string& address) : open_(new Open{nullptr, masked(address)}) {
+Server::Server(const std::string& address) : open_(new Open{nullptr, shown_address(address)}) {
   check_address(address);
   disable_nss_modules();
   // Options in the address (`dbname`) override those that precede it in this list.
@@ -243,13 +255,14 @@ namespace harness {
 
 struct Server::Open {};
 
-Server::Server(const std::string& address) {
+std::optional<std::vector<ConnectionOption>> parse_connection_string(const std::string&) {
   throw Error(Exit::usage,
-              fmt::format("database {}: this swarmperf was built without PostgreSQL; install libpq-dev, and build it "
-                          "again with scripts/build",
-                          masked(address)),
+              "the database is on a server, but this swarmperf was built without PostgreSQL; install libpq-dev, and "
+              "build it again with scripts/build",
               Setting::store);
 }
+
+Server::Server(const std::string& address) { check_address(address); }
 Server::~Server() = default;
 void Server::begin(const std::string&) {}
 void Server::run(const std::string&) {}

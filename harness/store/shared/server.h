@@ -7,6 +7,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -26,6 +27,14 @@ struct DataRejected : Error {
 struct AccessDenied : Error {
   explicit AccessDenied(const std::string& text) : Error(Exit::store, text, Setting::store) {}
 };
+
+struct ConnectionOption {
+  std::string keyword, value;
+  bool is_secret = false;
+};
+
+// Returns the options that a URI or a string of keywords sets, or nothing if libpq can't read it.
+std::optional<std::vector<ConnectionOption>> parse_connection_string(const std::string& address);
 
 class Server {
  public:
