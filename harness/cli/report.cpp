@@ -18,7 +18,6 @@
 #include "harness/store/commit_names.h"
 #include "harness/store/readable_file.h"
 #include "harness/store/store.h"
-#include "harness/support/whole_file.h"
 #include "harness/text/file_writer.h"
 #include "harness/text/json.h"
 
@@ -64,7 +63,7 @@ Exit write_index(const Options& options) {
   const fs::path folder = fs::absolute(options.index);
   if (!fs::is_directory(folder)) throw Error(Exit::usage, fmt::format("--index {}: no such folder", options.index));
   const std::string out = (folder / page::index_name).string();
-  if (const auto old = whole_file(out); old && old->find("<meta name=\"swarmperf\"") == std::string::npos)
+  if (page::is_foreign_file(out))
     throw Error(Exit::usage, fmt::format("{} wasn't written by swarmperf; move it, or name another folder", out));
   write_file(out, page::as_html(page::index_of(folder)));
   fmt::print("{}", options.common.json ? json_text({{"schema", 1}, {"report", out}}) : out + "\n");
@@ -121,8 +120,14 @@ Exit report(const Options& options) {
     if (!is_stream(out)) text += out + "\n";
   };
   // Only the files that the user named are written.
-  if (!options.out.empty() || (options.markdown + options.figures).empty())
-    write("report", options.out.empty() ? "report.html" : options.out, page::as_html(facts));
+  if (!options.out.empty()) write("report", options.out, page::as_html(facts));
+  if ((options.out + options.markdown + options.figures).empty()) {
+    if (page::is_foreign_file("report.html"))
+      throw Error(Exit::usage,
+                  "report.html wasn't written by swarmperf, so it wasn't replaced; name another file: swarmperf report "
+                  "-o performance.html");
+    write("report", "report.html", page::as_html(facts));
+  }
   if (!options.markdown.empty()) write("markdown", options.markdown, page::as_markdown(facts));
   if (!options.figures.empty()) {
     const std::string folder = fs::absolute(options.figures).string();

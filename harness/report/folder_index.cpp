@@ -31,14 +31,20 @@ std::string html_unescaped(std::string text) {
   return out;
 }
 
-// Reads the metadata of a report. Returns nothing if the file isn't a report.
-std::optional<json> read_report_metadata(const fs::path& file) {
+constexpr std::string_view tag_start = "<meta name=\"swarmperf\" content=\"";
+
+std::string start_of_page(const fs::path& file) {
   constexpr std::size_t max_bytes = 200'000;  // the metadata comes before the styles
-  static const std::string tag_start = "<meta name=\"swarmperf\" content=\"";
   std::string text(max_bytes, '\0');
   std::ifstream in(file, std::ios::binary);
   in.read(text.data(), std::streamsize(max_bytes));
   text.resize(std::size_t(std::max<std::streamsize>(0, in.gcount())));
+  return text;
+}
+
+// Reads the metadata of a report. Returns nothing if the file isn't a report.
+std::optional<json> read_report_metadata(const fs::path& file) {
+  const std::string text = start_of_page(file);
   const std::size_t at = text.find(tag_start);
   if (at == std::string::npos) return std::nullopt;
   const std::size_t from = at + tag_start.size(), to = std::min(text.find('"', from), text.size());
@@ -92,6 +98,12 @@ json row_of(const json& entry, const fs::path& file, std::uintmax_t bytes) {
 }
 
 }  // namespace
+
+bool is_foreign_file(const fs::path& file) {
+  std::error_code missing;
+  const bool has_content = fs::is_regular_file(file, missing) && !fs::is_empty(file, missing);
+  return has_content && start_of_page(file).find(tag_start) == std::string::npos;
+}
 
 json index_of(const fs::path& folder) {
   std::vector<std::pair<std::int64_t, json>> rows;

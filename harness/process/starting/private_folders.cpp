@@ -118,6 +118,7 @@ void use_own_folders(Command& command, const SuiteSpec& suite) {
   command.added["TMPDIR"] = folders.short_temporary_path();
   command.added["XDG_CACHE_HOME"] = folders.cache.path;
   keep_tool_caches(command, suite);
+  command.measured = true;  // Only the launcher finds and ends a child that has called setsid().
   // Git sets these for its hooks. They would lead a benchmark from its version's repository to the user's.
   command.removed.insert(command.removed.end(), {"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"});
 }
