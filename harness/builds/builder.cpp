@@ -20,7 +20,9 @@
 #include "harness/git/commit_names.h"
 #include "harness/layouts/layouts.h"
 #include "harness/support/hash_text.h"
+#include "harness/support/secrets.h"
 #include "harness/support/whole_file.h"
+#include "harness/text/known_options.h"
 
 namespace harness {
 namespace {
@@ -140,7 +142,10 @@ Built build_ref(Repository& repository, const Checkout& checkout, const Config& 
   built.build.commit = checkout.commit;
   built.build.commit_time_s = checkout.commit_time_s;
   built.build.dirty = checkout.dirty;
-  nlohmann::json details = {{"tree", checkout.tree}, {"commands", recipe.commands}, {"flags", build_variables()}};
+  nlohmann::json details = {
+      {"tree", checkout.tree}, {"commands", nlohmann::json::array()}, {"flags", nlohmann::json::object()}};
+  for (const std::string& command : recipe.commands) details["commands"].push_back(masked(command));
+  for (const auto& [name, value] : build_variables()) details["flags"][name] = known_options(masked(value));
   if (checkout.label == "work tree") {
     if (const std::string branch = branch_here(repository.root()); !branch.empty()) details["branch"] = branch;
   }

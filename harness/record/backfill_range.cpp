@@ -25,8 +25,10 @@
 #include "harness/record/solo_timing.h"
 #include "harness/runs/branch_history.h"
 #include "harness/runs/configuration.h"
+#include "harness/runs/configuration_name.h"
 #include "harness/runs/used_variables.h"
 #include "harness/support/hash_text.h"
+#include "harness/support/secrets.h"
 #include "harness/text/plural.h"
 #include "harness/versions/benchmark_selection.h"
 #include "harness/versions/commit_version.h"
@@ -377,7 +379,7 @@ Backfilled backfill(const BackfillRequest& asked, Tools& tools) {
   if (const std::string project = find_project("."); request.configuration.empty())
     request.configuration =
         detected_configuration(project.empty() ? std::nullopt : read_config(project, WithoutSuites::accepted));
-  request.configuration = without_unused_variables(request.configuration, "");
+  request.configuration = without_unused_variables(without_secret_settings(masked_name(request.configuration)), "");
   try {
     return Backfill(request, tools).run();
   } catch (const NeedsSeparateFolders& why) {

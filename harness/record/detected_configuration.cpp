@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/builds/toolchain.h"
+#include "harness/runs/configuration_name.h"
 #include "harness/versions/python_environments.h"
 
 namespace harness {
@@ -56,7 +57,7 @@ std::string detected_configuration(const std::optional<Config>& config) {
   for (const auto& [pattern, interpreter] : interpreters) {
     if (std::smatch found; std::regex_search(versions, found, pattern)) parts.push_back(interpreter + found.str(1));
   }
-  return fmt::format("{}", fmt::join(parts, ", "));
+  return with_known_options_only(fmt::format("{}", fmt::join(parts, ", ")));
 }
 
 }  // namespace harness

@@ -2,10 +2,13 @@
 
 #include <cstdlib>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <vector>
 
+#include "harness/runs/configuration_name.h"
 #include "harness/runs/session_origin.h"
 #include "harness/runs/used_variables.h"
+#include "harness/support/secrets.h"
 
 namespace harness {
 namespace {
@@ -34,11 +37,24 @@ bool read_request(const std::string& text, RunPurpose& request) {
   return is_named;
 }
 
+// Earlier versions stored whole values. A user may have chosen such a name, too, so it only changes once its hashed
+// form is in use.
+void continue_unhashed_names(std::map<std::int64_t, RunPurpose>& requests, const std::string& wanted) {
+  std::set<std::string> in_use = {wanted};
+  for (const auto& [session, request] : requests) in_use.insert(request.configuration);
+  std::map<std::string, std::string> successors;
+  for (const std::string& name : in_use) {
+    const std::string hashed = with_known_options_only(name);
+    successors[name] = name != wanted && in_use.contains(hashed) ? hashed : name;
+  }
+  for (auto& [session, request] : requests) request.configuration = successors.at(request.configuration);
+}
+
 }  // namespace
 
 std::string named_configuration() {
   const char* const name = std::getenv("SWARMPERF_CONFIGURATION");
-  return name == nullptr ? "" : name;
+  return name == nullptr ? "" : without_secret_settings(masked_name(name));
 }
 
 std::string with_configuration(const std::string& details, const std::string& name) {
@@ -66,11 +82,12 @@ std::map<std::int64_t, RunPurpose> run_purposes_of(std::span<const Session> sess
     const bool is_named = read_request(session.details, request);
     if (request.backfill.empty()) continue;
     const auto [name, is_new] = current_names.try_emplace(request.configuration);
-    if (is_new) name->second = without_unused_variables(request.configuration, folder);
+    if (is_new) name->second = without_unused_variables(without_secret_settings(request.configuration), folder);
     request.configuration = name->second;
     if (!is_named) unnamed.push_back(&request);
     if (is_named && (oldest_named == nullptr || session.started_ns < oldest_named->started_ns)) oldest_named = &session;
   }
+  continue_unhashed_names(requests, first);
   const std::string inherited = oldest_named == nullptr ? first : requests.at(oldest_named->id).configuration;
   for (RunPurpose* request : unnamed) request->configuration = inherited;
   return requests;

@@ -26,8 +26,8 @@ struct RunPurpose {
 RunPurpose run_purpose_of(const std::string& details);
 
 // Returns the purposes of all runs and imports, by session. Earlier versions of `backfill` stored no configuration, so
-// their runs get that of the next one that did, or else `first`. Names lose the variables that the project around
-// `folder` doesn't use.
+// their runs get that of the next one that did, or else `first`. Names lose their secrets, and the variables that the
+// project around `folder` doesn't use.
 std::map<std::int64_t, RunPurpose> run_purposes_of(std::span<const Session> sessions, const std::string& first = "",
                                                    const std::string& folder = "");
 

@@ -6,6 +6,7 @@
 
 #include "harness/config/config.h"
 #include "harness/git/git.h"
+#include "harness/runs/configuration_name.h"
 
 namespace harness {
 namespace {
@@ -45,14 +46,9 @@ std::string without_unused_variables(const std::string& configuration, const std
   if (configuration.find('=') == std::string::npos) return configuration;
   const std::string project = find_project(folder.empty() ? "." : folder);
   if (project.empty()) return configuration;
-  // A value may have commas of its own.
-  static const std::regex separator(R"(, (?=[A-Za-z_]\w*=|[A-Z][A-Za-z]+ [\d.]+(,|$)))");
-  std::string kept;
-  for (std::sregex_token_iterator at(configuration.begin(), configuration.end(), separator, -1), end; at != end; ++at) {
-    const std::string part = *at;
-    if (is_variable_used(part.substr(0, part.find('=')), project)) kept += (kept.empty() ? "" : ", ") + part;
-  }
-  return kept;
+  return with_rewritten_variables(configuration, [&](const std::string& variable, const std::string& value) {
+    return is_variable_used(variable, project) ? value : "";
+  });
 }
 
 }  // namespace harness
