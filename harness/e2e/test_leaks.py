@@ -1,5 +1,6 @@
 """Looks for leaks in each language. The last commit turns NEW from 0 into 1. Then `leak` retains 4 KiB in each call, and so does `local`, but
 only through a variable of the benchmark. `cache` keeps its last 500 blocks, and `result` returns a larger one, and neither is a leak."""
+import json
 import shutil
 import sys
 
@@ -7,6 +8,7 @@ import pytest
 from conftest import ROOT, TOOL, installed_tool
 from test_init import add
 from test_init_languages import needs
+from test_large_inputs import capped
 
 CPP = """#include <cstdlib>
 #include <memory>
@@ -206,6 +208,22 @@ def test_pages_that_both_versions_keep_outside_the_heap_do_not_hide_a_small_leak
     gate = shop.call("gate", "--base", "HEAD~1", "-f", "BM_leak", "--metrics", "memory", "--all", "--json")
     row = next(row for row in gate.json["results"] if row["metric"] == "retained bytes")
     assert (gate.code, row["verdict"]) == (1, "slower") and 0 < row["lo"] <= 64 < 1000 < row["hi"], gate.out + gate.err
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("old_version_leaks", [False, True])
+def test_the_runs_end_before_the_memory_does(shop, old_version_leaks):
+    def mapping():
+        *suite, files = google()
+        # Each call takes at least 0.1 ms, so a run of 0.1 s keeps at most 130 MB, and one of 5 s would need more than the cap.
+        pages = (f"if ({int(old_version_leaks)} || NEW) mmap(0, 128 << 10, PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE, -1, 0);"
+                 "return std::malloc(64);")
+        return *suite, files | {"shop.h": "#include <sys/mman.h>\n" + paced(CPP).replace("return std::malloc(4096);", pages)}
+    commit_versions(shop, mapping)
+    _, printed = capped(shop, "gate", "--base", "HEAD~1", "-f", "BM_leak", "--metrics", "memory", "--all", "--json", "-q", cap=2 << 30)
+    answer = json.JSONDecoder().raw_decode(printed)[0]
+    verdicts = [row["verdict"] for row in answer.get("results", [])]
+    assert verdicts == ["slower"] or (old_version_leaks and "would need over 1.1 GB" in answer["error"]), printed
 
 
 @pytest.mark.extended

@@ -46,7 +46,7 @@ double growth_of_call(const std::optional<gate::LeakRun>& shorter, const std::op
 }
 
 std::vector<Sample> leak_samples(const WatchedBenchmark& benchmark, Launcher& launcher, Random& random) {
-  const HeapRun& first = benchmark.first_run;
+  HeapRun first = benchmark.first_run;
   const auto has_grown = [](const std::optional<gate::LeakRun>& run) {
     return run && gate::needs_second_run({&*run, 1});
   };
@@ -54,8 +54,12 @@ std::vector<Sample> leak_samples(const WatchedBenchmark& benchmark, Launcher& la
       has_grown(outside_growth(first)) || std::ranges::any_of(leak_kinds, [&](const LeakKind& kind) {
         return has_grown(leak_run_of(first.pair, kind.metric));
       });
-  const double longer_s = first.seconds * gate::leak_run_seconds[1] / gate::leak_run_seconds[0];
-  const HeapRun longer = needs_longer ? watch_heaps({&benchmark.task}, longer_s, launcher, random)[0] : first;
+  const double longer_s =
+      std::min(first.seconds * gate::leak_run_seconds[1] / gate::leak_run_seconds[0], first.longest_safe_run_s());
+  // The growth between two runs is the same if the second is the shorter one.
+  const double second_s = longer_s >= 2 * first.seconds ? longer_s : first.seconds / 2;
+  HeapRun longer = needs_longer ? watch_heaps({&benchmark.task}, second_s, launcher, random)[0] : first;
+  if (longer.seconds < first.seconds && longer.problem.empty()) std::swap(first, longer);
   std::vector<Sample> samples;
   for (const LeakKind& kind : leak_kinds) {
     const std::optional<gate::LeakRun> shorter = leak_run_of(first.pair, kind.metric);

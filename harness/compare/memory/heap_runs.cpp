@@ -1,12 +1,15 @@
 #include "harness/compare/memory/heap_runs.h"
 
 #include <fmt/format.h>
+#include <sys/resource.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cmath>
 
 #include "harness/compare/memory/allocation_counts.h"
 #include "harness/compare/unmeasured_reasons.h"
+#include "harness/model/memory_metrics.h"
 #include "harness/model/platforms.h"
 #include "harness/pairing/call_cost.h"
 #include "harness/pairing/groups.h"
@@ -36,6 +39,31 @@ HeapRun checked_heap_run(const std::array<CountedAllocations, 2>& pair, const Ta
 }
 
 }  // namespace
+
+double max_leaked_bytes() {
+  // Proving a leak takes two steps of 256 MB or more, and a small block takes twice its size.
+  constexpr double enough_for_proof = 1.6e9;
+  rlimit address_space = {RLIM_INFINITY, RLIM_INFINITY};
+  getrlimit(RLIMIT_AS, &address_space);
+  const double installed = double(sysconf(_SC_PHYS_PAGES)) * double(sysconf(_SC_PAGESIZE));
+  return std::min({enough_for_proof, double(address_space.rlim_cur) / 2, installed / 4});  // Both versions run at once.
+}
+
+double HeapRun::longest_safe_run_s() const {
+  constexpr double all_calls_factor = 3;  // A tool's warm-up leaks, too, but isn't counted.
+  double largest_growth = 0;
+  for (const CountedAllocations& one : pair) {
+    double counted = 0;
+    for (const auto& [metric, figure] : one.count.heap.figures) {
+      const auto kind = std::ranges::find(leak_kinds, metric, &LeakKind::metric);
+      const bool is_leaked_memory = metric == resident_growth || (kind != leak_kinds.end() && kind->is_bytes());
+      if (is_leaked_memory) counted = std::max(counted, figure.bytes);
+    }
+    // A block that nobody touches takes no memory, and a large input doesn't grow.
+    largest_growth = std::max(largest_growth, std::min(all_calls_factor * counted, double(one.launch.peak_rss_bytes)));
+  }
+  return largest_growth > 0 ? seconds * max_leaked_bytes() / largest_growth : HUGE_VAL;
+}
 
 Series WatchedBenchmark::series(const char* metric) const {
   Series series = series_of(task.head, task.head_arm->listing.lane);

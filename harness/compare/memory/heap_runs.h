@@ -13,6 +13,9 @@
 
 namespace harness {
 
+// Returns by how much a process may grow while we look for leaks.
+double max_leaked_bytes();
+
 struct HeapRun {
   std::array<CountedAllocations, 2> pair = {};  // base and head
   double seconds = 0;                           // the length that was asked for
@@ -20,6 +23,8 @@ struct HeapRun {
   std::optional<gate::Obstacle> obstacle = {};  // A crash or a lack of time means the same as it does for a time.
 
   bool has_head_crashed() const { return obstacle && obstacle->kind == VerdictKind::failed; }
+  // Returns how long a run may be before either version, growing as it did in this one, exceeds max_leaked_bytes().
+  double longest_safe_run_s() const;
 };
 
 struct WatchedBenchmark {

@@ -28,6 +28,8 @@ constexpr Notice<std::string, std::string, std::string, std::int64_t, std::strin
 // This kind is judged like the others. If it shows more than malloc does, it takes over the row of the retained bytes.
 constexpr LeakKind outside_kind = {resident_growth, gate::leak_proof_bytes};
 
+constexpr double run_lengthening = 2.1;  // Even a slow benchmark has to do more operations in each run.
+
 // Holds one benchmark's runs of growing length, and judges each kind of leak by them.
 class LeakSearch {
  public:
@@ -46,10 +48,11 @@ class LeakSearch {
   }
 
   void follow_up() {
+    if (is_at_memory_bound_) return;
     announce_step(
         runner_->context.tools.listener,
         fmt::format("running {} longer, to see whether its memory stops growing", benchmark_->task.head.name));
-    while (is_open()) add_run();
+    while (is_open() && !is_at_memory_bound_) add_run();
   }
 
   // Returns how long the quickest leak needs to outgrow any cache or pool.
@@ -100,7 +103,7 @@ class LeakSearch {
     const auto suspect = std::ranges::find(all, LeakCall::open, [&](auto& kind) { return judgement(kind).call; });
     if (failed_run_.obstacle && !has_leak) {
       results.evidence.push_back({.contrast = {benchmark_->series(bytes), {}, {}}, .obstacle = failed_run_.obstacle});
-    } else if (is_open() && suspect != all.end()) {
+    } else if (is_open() && !is_at_memory_bound_ && suspect != all.end()) {
       results.evidence.push_back(row_of(*suspect, "it wasn't run for longer, because " + why_open));
     } else if (const std::string why = why_no_verdict(); !why.empty()) {
       results.evidence.push_back(benchmark_->unchecked_row(bytes, why));
@@ -174,6 +177,10 @@ class LeakSearch {
     if (judged.call == LeakCall::open && !kind.is_bytes() && failed_run_.has_head_crashed() &&
         growth.back()[1].bytes >= min_handles_before_crash)
       judged.call = LeakCall::leak;
+    // The bound on memory may rule out the run that would follow the proof.
+    const bool has_outgrown_caches = growth.back()[1].bytes - growth.back()[0].bytes > kind.proof;
+    if (judged.call == LeakCall::open && is_at_memory_bound_ && growth.size() > 1 && has_outgrown_caches)
+      judged.call = LeakCall::leak;
     return judged;
   }
 
@@ -194,17 +201,25 @@ class LeakSearch {
   }
 
   void add_run(double min_seconds = 0) {
-    // A quick leak gets shorter runs, and even a slow benchmark has to do more operations in each.
-    constexpr double step = 2.1;
-    double seconds =
-        std::max(step * runs_.back().seconds, std::min(gate::leak_run_seconds.at(runs_.size()), seconds_to_proof()));
-    seconds = std::max(seconds, min_seconds);
+    const double shortest_s = run_lengthening * runs_.back().seconds, longest_s = runs_.back().longest_safe_run_s();
+    if (shortest_s > longest_s) return stop_at_memory_bound();
+    // A quick leak gets shorter runs.
+    const double planned_s = std::min(gate::leak_run_seconds.at(runs_.size()), seconds_to_proof());
+    double seconds = std::clamp(std::max(planned_s, min_seconds), shortest_s, longest_s);
     // A tool that chooses its own iterations may just have had a slow moment.
-    for (int retries = 2;; --retries, seconds *= 1.5) {
+    for (int retries = 2;; --retries, seconds = std::min(1.5 * seconds, longest_s)) {
       keep(runner_->run(benchmark_->task, seconds));
       if (retries == 0 || !failed_run_.problem.empty() || !has_any(LeakCall::fixed_length)) return;
       runs_.pop_back();
     }
+  }
+
+  // A verdict needs two runs. If the first one has already leaked too much, the other one is shorter.
+  void stop_at_memory_bound() {
+    is_at_memory_bound_ = true;
+    if (runs_.size() > 1) return;
+    const HeapRun shorter = runner_->run(benchmark_->task, runs_[0].seconds / run_lengthening);
+    if (shorter.problem.empty()) runs_.insert(runs_.begin(), shorter);
   }
 
   gate::Evidence row_of(const LeakKind& kind, const std::string& note, double requested_fraction = 1) const {
@@ -233,6 +248,9 @@ class LeakSearch {
     if (has_any(LeakCall::unsteady)) return "it retained more in each run, but not at a steady rate";
     if (has_any(LeakCall::fixed_length))
       return "it retains more, but its iterations are fixed, so a cache would look the same";
+    if (has_any(LeakCall::open) && is_at_memory_bound_) {
+      return fmt::format("it retains more, but ruling out a cache would need over {:.1f} GB", max_leaked_bytes() / 1e9);
+    }
     if (has_any(LeakCall::open)) {
       return has_any(LeakCall::leak) ? "it retains more, but its other leak rules out longer runs"
                                      : "it retains more in one run, but in the next, " + failed_run_.problem;
@@ -247,6 +265,7 @@ class LeakSearch {
   const HeapRunner* runner_;
   std::vector<HeapRun> runs_;
   HeapRun failed_run_;  // It has no problem while the search can go on.
+  bool is_at_memory_bound_ = false;
 };
 
 }  // namespace
