@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <deque>
 #include <filesystem>
 #include <map>
 #include <memory>
@@ -24,6 +25,7 @@
 #include "harness/runs/across_machines.h"
 #include "harness/runs/combine_runs.h"
 #include "harness/runs/compare_runs.h"
+#include "harness/runs/real_time_choice.h"
 #include "harness/runs/work_normalisation.h"
 #include "harness/screens/machines_table.h"
 #include "harness/screens/verdict_screen.h"
@@ -233,7 +235,10 @@ std::optional<Exit> compare_commits(const std::string& db, const std::string& ba
   c.head.label = short_commit(commits->head);
   auto runs = runs_on_same_machine(*store, *commits);
   const bool has_runs = runs.has_value();
-  if (has_runs) c = compare_runs(std::move(runs->first), std::move(runs->second), filter, tolerance, 1, metrics);
+  if (has_runs) {
+    choose_real_time({&runs->first, &runs->second});
+    c = compare_runs(std::move(runs->first), std::move(runs->second), filter, tolerance, 1, metrics);
+  }
   if (as_json) {
     nlohmann::json out = json_of(c);
     out["machines"] = screens::machines_as_json(machines);
@@ -292,9 +297,13 @@ VERB("compare", "Compare two stored runs or result files", [](App app) {
       if (!options->pair.empty()) throw Error(Exit::usage, "--pair compares two benchmarks; name one or two files");
       VersionsFound found{.names = {options->head}, .compared = {}};
       found.names.insert(found.names.end(), options->more.begin(), options->more.end());
-      const StoredRun first = find_run(db, options->base);  // A pipe can only be read once.
-      for (const std::string& name : found.names) {
-        StoredRun base = first, head = find_run(db, name);
+      StoredRun first = find_run(db, options->base);  // A pipe can only be read once.
+      std::deque<StoredRun> heads;
+      std::vector<StoredRun*> all = {&first};
+      for (const std::string& name : found.names) all.push_back(&heads.emplace_back(find_run(db, name)));
+      choose_real_time(all);  // The table has one value of the first run.
+      for (StoredRun& head : heads) {
+        StoredRun base = first;
         match_single_benchmarks(base, head);
         found.compared.push_back(
             compare_runs(std::move(base), std::move(head), filter, limit, found.names.size(), metrics));
@@ -330,6 +339,7 @@ VERB("compare", "Compare two stored runs or result files", [](App app) {
         sides = two_benchmarks(sides.first, sides.second, options->pair);
       }
     }
+    choose_real_time({&sides.first, &sides.second});
     const ComparedRuns c = compare_runs(std::move(sides.first), std::move(sides.second), filter, limit, 1, metrics);
     if (c.rows.empty() && c.only_base.empty() && c.only_head.empty())
       throw Error(Exit::usage, "nothing to compare: no benchmark matches --filter in either run");

@@ -145,6 +145,28 @@ def test_gradle_starts_the_java_of_its_toolchain(ci: Any) -> None:
     assert listed.code == 0 and "speed.Speed.work" in listed.out, listed.err
 
 
+@needs("gradle", "java")
+@pytest.mark.parametrize("script", [
+    "plugins { id 'java'; id 'me.champeau.jmh' version '0.7.3' }\n"
+    "jmh { iterations = 99; includes = ['work']; benchmarkParameters = [n: objects.listProperty(String).value(['7'])]\n"
+    "  environment = [FACTOR: '2']; jvmArgs = ['-Dsleep=COST'] }\n",
+    "plugins { id 'java' }\nsourceSets { jmh }\n"
+    "dependencies { jmhImplementation 'org.openjdk.jmh:jmh-core:1.37'; jmhAnnotationProcessor 'org.openjdk.jmh:jmh-generator-annprocess:1.37' }\n"
+    "tasks.register('jmh', JavaExec) { classpath = sourceSets.jmh.runtimeClasspath; mainClass = 'org.openjdk.jmh.Main'\n"
+    "  args 'work', '-i', '99', '-p', 'n=7'; environment 'FACTOR', '2'; systemProperty 'sleep', 'COST' }\n"], ids=["plugin", "task"])
+def test_each_version_gets_the_settings_of_gradle_jmh(ci: Any, script: str) -> None:
+    benchmark = ("package speed;\nimport org.openjdk.jmh.annotations.*;\n@State(Scope.Thread)\n@Warmup(iterations = 1, time = 1)\npublic class Speed {\n"
+                 '  @Param("1") int n;\n  @Benchmark public void other() {}\n  @Benchmark public void work() throws Exception {\n'
+                 '    Thread.sleep(Long.getLong("sleep") * Long.parseLong(System.getenv("FACTOR")));\n  }\n}\n')
+    script += "repositories { mavenCentral() }\n"
+    add(ci, {"settings.gradle": "pluginManagement { repositories { mavenCentral() } }\n", "src/jmh/java/speed/Speed.java": benchmark,
+             ".gitignore": "build\n.gradle\n", "build.gradle": script.replace("COST", "2"),
+             "bench.toml": f'schema = 1\n[[suite]]\nname = "jmh"\nkind = "jmh"\nbuilt_by = "gradle {"jmhJar" if "champeau" in script else "jmhClasses"}"\n'})
+    add(ci, {"build.gradle": script.replace("COST", "20")})
+    result = ci.call("gate", "--base", "HEAD~", "--json", timeout=900)
+    assert result.code == 1 and result.verdicts() == {"speed.Speed.work/n=7": "slower"}, result.out + result.err
+
+
 @needs("git-lfs")
 def test_a_private_repository_with_lfs(ci: Any) -> None:
     """The LFS server only accepts requests with the job's token, and the benchmark reads a file that's stored there."""

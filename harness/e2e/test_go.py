@@ -136,21 +136,38 @@ def test_a_program_without_our_clock_takes_turns_and_says_why(theirs):
     assert result.code == 1 and len(reasons) == 1 and 'the package "testing"' in reasons[0], result.out + result.err
 
 
-def test_an_ignored_workspace_is_created_again_or_named(theirs):
-    benchmark = 'package app\n\nimport ("testing"; "example.org/shop")\n\nfunc BenchmarkOrder(b *testing.B) { b.ReportMetric(float64(shop.Cost()), "ns/op") }\n'
-    commit(theirs, {"app/go.mod": "module example.org/app\n\ngo 1.21\n", "app/app_test.go": benchmark, "shop/shop.go": library(100),
-                    "shop/go.mod": "module example.org/shop\n\ngo 1.21\n", ".gitignore": "go.work\n", "go.work": "go 1.21\n\nuse ./app\nuse ./shop\n"})
+# Without a workspace, the module app uses a release of the module shop.
+TWO_MODULES = {
+    "app/go.mod": "module example.org/app\n\ngo 1.21\n\nrequire example.org/shop v1.0.0\n\nreplace example.org/shop v1.0.0 => ../release\n",
+    "app/app_test.go": 'package app\n\nimport ("testing"; "example.org/shop")\n\n'
+                       'func BenchmarkOrder(b *testing.B) { b.ReportMetric(float64(shop.Cost()), "ns/op") }\n',
+    ".gitignore": "go.work\n*.test\n", **{f"{folder}/{name}": text for folder in ("shop", "release")
+                                         for name, text in (("go.mod", "module example.org/shop\n\ngo 1.21\n"), ("shop.go", library(100)))}}
+
+
+@pytest.mark.parametrize("workspace", ["use ./app\nuse ./shop", "use ./app\nreplace example.org/shop v1.0.0 => ./shop"], ids=["use", "replace"])
+def test_init_creates_an_ignored_workspace_again(theirs, workspace):
+    commit(theirs, TWO_MODULES | {"go.work": f"go 1.21\n\n{workspace}\n"})
     theirs.shares_machine = True
     assert theirs.call("init", "--no-ci").code == 0
     theirs.commit("measure")
     commit(theirs, {"shop/shop.go": library(300)})
     result = gate(theirs)
-    assert result.code == 1 and "W129" not in result.steady_findings(), result.out + result.err
+    assert result.code == 1, result.out + result.err
 
-    toml = "schema = 1\n[[suite]]\nname = 'go'\nkind = 'go'\ncommand = 'go test -C app .'\n"
-    commit(theirs, {"bench.toml": toml, "app/app_test.go": benchmark.replace('; "example.org/shop"', "").replace("shop.Cost()", "100")})
-    commit(theirs, {"shop/shop.go": library(900)})
-    assert "W129" in gate(theirs, "--budget", "1s").steady_findings()
+
+@pytest.mark.parametrize("start", ["[[suite]]\ncommand = 'go test -C app .'",
+                                   "[build]\ncommands = ['(cd app && GOWORK=off go test -c -o ../bench.test)']\n[[suite]]\ncommand = './bench.test'"],
+                         ids=["command", "build"])
+def test_a_change_that_only_an_ignored_workspace_reaches_gets_no_verdict(theirs, start):
+    commit(theirs, TWO_MODULES | {"bench.toml": f"schema = 1\n{start}\nname = 'go'\nkind = 'go'\n", "go.work": "go 1.21\n\nuse (\n./app\n./shop\n./tool\n)\n",
+                                  "tool/go.mod": "module example.org/tool\n\ngo 1.21\n", "tool/tool.go": "package tool\n"})
+    theirs.shares_machine = True
+    commit(theirs, {"tool/tool.go": "package tool\n\nvar Unused = 1\n", "shop/README.md": "Shop\n"})
+    assert gate(theirs).code == 0
+    commit(theirs, {"shop/shop.go": library(300)})
+    result = gate(theirs)
+    assert result.code == 3 and "shop/shop.go through go.work" in result.err and "go work init ./app ./shop ./tool" in result.err, result.out + result.err
 
 
 @pytest.mark.skipif(len(os.sched_getaffinity(0)) < 2, reason="needs two cores")

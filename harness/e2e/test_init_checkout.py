@@ -78,17 +78,6 @@ def test_a_patch_of_one_version_does_not_stay_in_node_modules(theirs, change):
     assert result.code == 1, result.out + result.err
 
 
-def test_a_change_of_gradles_jmh_block_gets_no_verdict(theirs):
-    install_scripts(theirs, java="exit 1")
-    script = "jmh {{\n  iterations = {}\n  jvmArgs = ['{}']\n}}\n"
-    add(theirs, {"bench.toml": 'schema = 1\n[[suite]]\nname = "jmh"\nkind = "jmh"\ncommand = "java -jar b.jar"\n', "build.gradle": script.format(1, "-Xmx1g")})
-    add(theirs, {"build.gradle": script.format(2, "-Xmx1g")})
-    assert "jmh { }" not in gate(theirs).err
-    add(theirs, {"build.gradle": script.format(2, "-Xint")})
-    result = gate(theirs)
-    assert result.code == 3 and "jmh { }" in result.err, result.out + result.err
-
-
 def test_a_build_that_fails_without_its_submodule_says_how_to_fetch_it(theirs):
     add(theirs, {"CMakeLists.txt": "cmake_minimum_required(VERSION 3.16)\nproject(x NONE)\nadd_subdirectory(lib)\n",
                  ".gitmodules": '[submodule "lib"]\npath = lib\nurl = ../lib\n'})

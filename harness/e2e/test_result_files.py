@@ -133,3 +133,20 @@ def test_a_killed_export_leaves_no_file(theirs):
     before = set(os.listdir(theirs.folder))
     assert shell(theirs, 'echo $$ > pid; exec "$0" export --format sarif -o all.json').returncode == -signal.SIGKILL
     assert set(os.listdir(theirs.folder)) == before | {"pid"}
+
+
+def google_benchmark(**times):
+    rows = [{"name": name.replace("__", "/"), "run_type": "iteration", "iterations": 10, "real_time": real * (1 + i / 1000), "cpu_time": cpu * (1 + i / 1000),
+             "time_unit": "ms"} for name, (real, cpu) in times.items() for i in range(10)]
+    return json.dumps({"context": {}, "benchmarks": rows})
+
+
+def test_compare_chooses_between_real_and_cpu_time_as_the_gate_does(theirs):
+    theirs.write(old=google_benchmark(workers=(1100, 2), sleeps=(100, 100), only_sleeps=(100, 100), computes=(101, 100), all__process_time=(300, 100)),
+                 new=google_benchmark(workers=(2200, 2), sleeps=(110, 100), only_sleeps=(300, 0), computes=(102, 100), all__process_time=(600, 100)))
+    result = theirs.call("compare", "old", "new", "--json").json
+    ratios = {row["benchmark"]: round(row["ratio"], 2) for row in result["results"]}
+    assert ratios == {"workers": 2, "sleeps": 1.1, "only_sleeps": 3, "computes": 1, "all/process_time": 1}
+    assert any("real time is compared for only_sleeps and 2 more" in finding["text"] for finding in result["findings"])
+    unchanged, _ = theirs.call("compare", "old", "old", "new", "--json").json["versions"]
+    assert [round(row["base"], 1) for row in unchanged["results"] if row["benchmark"] == "workers"] == [1.1]

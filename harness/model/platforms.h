@@ -18,6 +18,10 @@ inline std::string platform_family(const std::string& platform) { return platfor
 inline bool is_native_platform(std::string_view platform) { return platform.starts_with(native_platform); }
 inline bool names_instruction_set(std::string_view platform) { return platform.starts_with("native/"); }
 inline bool is_browser_platform(std::string_view platform) { return platform.starts_with("chromium/"); }
+// A history appends its configuration, as in "node [22]".
+inline bool is_javascript_tool_platform(std::string_view platform) {
+  return platform.substr(0, platform.find(' ')) == "node";
+}
 inline bool is_webassembly(std::string_view platform) {
   return platform.starts_with("node/") || is_browser_platform(platform);
 }

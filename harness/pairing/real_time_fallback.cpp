@@ -31,7 +31,7 @@ double cpu_share(const Launch& launch) {
   if (!launch.failure.empty() || launch.samples.size() < 2) return 1;
   const Sample &cpu = launch.samples[0], &real = launch.samples[1];
   if (cpu.series.clock != cpu_clock || real.series.clock != wall_clock) return 1;
-  return std::min(1.0, stats::median(cpu.values) / stats::median(real.values));
+  return cpu_share(cpu.values, real.values);
 }
 
 bool has_waited_in_brief_run(const Launch& launch) {

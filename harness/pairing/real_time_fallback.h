@@ -1,12 +1,11 @@
-// By default, Google Benchmark reports the CPU time of the thread that runs the loop. That leaves out waiting, and the
-// work of other threads and processes. If either version spends time in these ways, the benchmark is judged by real
-// time instead.
+// Switches a benchmark from CPU time to real time while it's measured, by the rule in time_choice.h.
 #pragma once
 
 #include <span>
 #include <vector>
 
 #include "harness/pairing/launcher.h"
+#include "harness/process/protocol/time_choice.h"
 
 namespace harness {
 

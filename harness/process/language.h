@@ -80,6 +80,7 @@ struct Language {
   // swarmperf reads these files on behalf of the build tool, in a suite's folder and in all folders above it.
   std::string_view settings_folder = {};
   std::vector<std::string_view> settings_files = {};  // inside settings_folder
+  std::string_view settings_beside_program = {};      // the same, for a file that `built_by` writes
   // Hashes a build output with one of these endings, without the parts that differ between builds of the same code.
   std::vector<std::string_view> hashed_endings = {};
   std::string (*hash)(const std::string& file, const std::string& bytes) = nullptr;
@@ -98,12 +99,10 @@ struct Language {
                             const std::string& suite) = nullptr;
   const BuildExtension* build_extension = nullptr;
 
-  // swarmperf starts a suite without its build tool, so it would miss a change to how that tool starts it. These
-  // functions apply such a change to the suites, or throw Error(no_verdict).
+  // swarmperf starts a suite without its build tool, so it would miss a change to how that tool starts it. This
+  // function applies such a change to the suites, or throws Error(no_verdict).
   void (*check_commits)(VersionPair& sides, Repository& repository, const Checkout& base,
                         const Checkout& head) = nullptr;
-  void (*check_changed_file)(const SuiteSpec& suite, const std::string& file, const std::filesystem::path& base,
-                             const std::filesystem::path& head) = nullptr;
 
   bool is_source_or_header(const std::filesystem::path& file) const;
 };

@@ -350,8 +350,10 @@ PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, L
     if (shares_by_clock) ask_for_waiting(command_, folder_->path);
     return;
   }
+  const bool may_read_time_of_day =
+      suite.kind == SuiteKind::metric || (suite.kind == SuiteKind::benchmark && !listing.declared);
   if (shares_by_clock)
-    (suite.kind == SuiteKind::metric ? load_script_clock : load_shared_core_clock)(command_, folder_->path);
+    load_shared_core_clock(command_, folder_->path, may_read_time_of_day ? TimeOfDay::stops : TimeOfDay::runs_on);
   if (!shares_by_clock && request_.compares_clocks) ask_for_waiting(command_, folder_->path);
   if (moves_heap) move_heap(command_, *request_.same_seed, folder_->path);
   if (suite.kind == SuiteKind::metric) {

@@ -13,6 +13,7 @@
 
 #include "harness/model/memory_metrics.h"
 #include "harness/model/model.h"
+#include "harness/model/ratio_version.h"
 
 namespace harness {
 
@@ -36,7 +37,7 @@ inline bool has_confirmed_steps_only(const Series& series) {
 }
 // Identifies a benchmark's figure on every kind of machine, whichever clock measured it.
 inline std::string ratio_key(const Series& series) {
-  return series.benchmark + '\n' + series.lane + '\n' + std::to_string(series.version) +
+  return series.benchmark + '\n' + series.lane + '\n' + std::to_string(ratio_version(series)) +
          (has_anchored_ratio(series) ? "" : " " + series.metric);
 }
 

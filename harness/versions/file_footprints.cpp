@@ -310,6 +310,10 @@ void add_trace(const WatchedRun& run, const Arm& arm, const VersionFolders& fold
       }
     }
   }
+  if (const std::string_view name = language_of(arm.suite.kind).settings_beside_program; !name.empty()) {
+    const fs::path file = (arm.suite.folder / fs::path(program_path(arm.suite.command))).replace_filename(name);
+    if (fs::exists(file)) classify(file.lexically_normal(), footprint.read);
+  }
   footprint.has_timed_out = run.has_timed_out;
   footprint.has_failed = !run.has_succeeded && !run.has_timed_out;
   if (footprint.has_timed_out) {

@@ -437,12 +437,6 @@ std::string ensure_isolation(std::span<const BuiltCommit> commits, Repository& r
                              bool /*skips_unchanged*/, bool checks_again) {
   const Version &base = *commits.front().version, &head = *commits.back().version;
   const std::set<std::string> differing = differing_tracked_files(base, head);
-  for (const SuiteSpec& suite : head.suites) {
-    const auto check = language_of(suite.kind).check_changed_file;
-    if (check == nullptr) continue;
-    for (const std::string& file : differing)
-      check(suite, file, base.footprints->folders().root, head.footprints->folders().root);
-  }
   if (!can_trace_files()) {
     refuse_untraced_python(commits);
     return "";

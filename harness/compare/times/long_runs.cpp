@@ -24,9 +24,6 @@
 namespace harness {
 namespace {
 
-// If CPU time is below this fraction of real time, it can't be used instead of real time.
-constexpr double min_long_run_cpu_fraction = 0.97;
-
 using LongPair = std::array<Launch, 2>;
 
 // Returns how long a run has to be for the benchmark's declared percentiles.
@@ -144,7 +141,7 @@ void isolate_long_runs(PairedStates states, double left_s) {
 std::array<double, 2> cpu_shares_of(const LongPair& pair) { return {cpu_share(pair[0]), cpu_share(pair[1])}; }
 
 bool has_waited(const Task& task, const LongPair& pair) {
-  return task.compares_clocks && std::ranges::min(cpu_shares_of(pair)) < min_long_run_cpu_fraction;
+  return task.compares_clocks && needs_real_time(std::ranges::min(cpu_shares_of(pair)));
 }
 
 }  // namespace
@@ -297,7 +294,7 @@ void conclude_long_runs(PairedState& state, const gate::Observations& seen) {
 std::string method_note(const PairedState& state) {
   const auto& shares = state.measured.task.cpu_shares;
   if (!shares) return state.long_runs.note;
-  const auto waits = [](double share) { return share < min_long_run_cpu_fraction; };
+  const auto waits = needs_real_time;
   const char* const why = waits((*shares)[0]) && waits((*shares)[1]) ? "both versions wait"
                           : waits((*shares)[1])                      ? "the new version waits"
                           : waits((*shares)[0])                      ? "the old version waits"

@@ -90,7 +90,8 @@ TEST_P(Adapters, MeasureOneBenchmark) {
     EXPECT_EQ(time.series.benchmark, name);
     EXPECT_EQ(time.series.metric, "time");
     EXPECT_EQ(time.series.lane, GetParam().lane);
-    EXPECT_EQ(time.series.version, spec_.kind == SuiteKind::jmh || listing.lane == "node" ? 2 : 1)
+    const int version = spec_.kind == SuiteKind::jmh || listing.lane == "node" ? 2 : 1;
+    EXPECT_EQ(time.series.version, spec_.kind == SuiteKind::vitest ? 3 : version)
         << "a history goes on with times of one kind";
     EXPECT_TRUE(time.series.primary);
     EXPECT_EQ(time.values.size(), GetParam().values);

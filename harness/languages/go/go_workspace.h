@@ -4,7 +4,6 @@
 
 #include <filesystem>
 #include <string>
-#include <vector>
 
 #include "harness/versions/version_pair.h"
 
@@ -14,17 +13,17 @@ class Repository;
 struct Checkout;
 
 struct GoWorkspace {
-  std::vector<std::string> modules = {};  // their folders, as the file names them
-  bool has_replacements = false;
-
-  // Whether a build can have other code with the workspace than without it.
-  bool affects_builds() const { return modules.size() > 1 || has_replacements; }
+  // Creates the file again in a clean checkout, from the project's folder. It's "" if the builds would have the same
+  // code without it, or if Go can't read the file.
+  std::string command = {};
+  bool has_other_modules = false;  // The command leaves out the folders that aren't in the repository.
 };
 
-// Returns an empty workspace if Go can't read the file.
-GoWorkspace read_go_workspace(const std::filesystem::path& file);
+GoWorkspace read_go_workspace(const std::filesystem::path& file, const std::filesystem::path& project);
 
-// Adds a warning for each such go.work that the user's checkout has, but the new version doesn't.
-void warn_of_missing_workspaces(VersionPair& sides, Repository& repository, const Checkout& base, const Checkout& head);
+// Throws Error(no_verdict) if the change touches a module that a suite only reaches through a go.work which the user's
+// checkout has, but the new version doesn't.
+void refuse_changes_behind_workspace(VersionPair& sides, Repository& repository, const Checkout& base,
+                                     const Checkout& head);
 
 }  // namespace harness

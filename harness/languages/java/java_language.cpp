@@ -3,12 +3,10 @@
 
 #include <algorithm>
 #include <cctype>
-#include <filesystem>
-#include <regex>
-#include <sstream>
 #include <string>
 #include <vector>
 
+#include "harness/languages/java/adapters/gradle_settings.h"
 #include "harness/languages/java/java_hash.h"
 #include "harness/languages/java/java_profile.h"
 #include "harness/process/language.h"
@@ -21,44 +19,38 @@
 namespace harness {
 namespace {
 
-// Gradle's JMH plugin turns the block `jmh { }` into options of JMH. swarmperf starts JMH itself, without them, so it
-// can't measure a change to them.
-
-// Returns nothing unless the script sets an option that changes what a benchmark runs.
-std::string jmh_settings_in(const std::filesystem::path& script) {
-  static const std::regex start(R"(\bjmh\s*\{|\bjmh\.|Jmh(Parameters|Task)|JMHTask|["']jmh["'].*\{)"),
-      harmless(R"(\s*(//.*|(warmup|iterations|fork|timeOn|timeUnit|result|humanOutput|verbosity|jmhVersion)[^;]*)?)"),
-      affects_run(R"(jvm|benchmarkParameters|environment|threads|threadGroups|javaLauncher)");
-  std::istringstream lines(whole_file(script).value_or(""));
-  std::string settings;
-  std::ptrdiff_t depth = 0;
-  for (std::string line; std::getline(lines, line);) {
-    if (depth <= 0 && !std::regex_search(line, start)) continue;
-    depth = std::max<std::ptrdiff_t>(depth, 0) + std::ranges::count(line, '{') - std::ranges::count(line, '}');
-    if (!std::regex_match(line, harmless)) settings += line + "\n";
-  }
-  return std::regex_search(settings, affects_run) ? settings : "";
-}
-
-// Throws Error(no_verdict) if `file` is a Gradle script whose settings for JMH differ between
-// the two folders. Settings that only say how long to measure don't count.
-void refuse_changed_jmh_settings(const SuiteSpec& suite, const std::string& file, const std::filesystem::path& base,
-                                 const std::filesystem::path& head) {
-  if (!(file.ends_with(".gradle") || file.ends_with(".gradle.kts"))) return;
-  if (jmh_settings_in(base / file) == jmh_settings_in(head / file)) return;
-  throw Error(Exit::no_verdict,
-              fmt::format("this change alters the block jmh {{ }} in {}, but suite {} starts JMH without Gradle; move "
-                          "those settings into the benchmarks, as @Fork(jvmArgsAppend = ...), @Param or @Threads",
-                          file, suite.name));
-}
-
 // Collects what JMH needs from a Gradle build. An init script adds a task that copies the class path into the checkout,
 // so the project's build files stay as they are, and older commits work, too.
 
 // Gradle also runs an init script for included builds, so the script skips any build that has a parent. The task is
 // configured lazily, once the project's build file has declared its source sets. The link `java` leads to the JVM that
-// Gradle would start: the project's toolchain, or else Gradle's own.
-constexpr const char* gradle_init_script = R"(allprojects { p ->
+// Gradle would start: that of the task `jmh`, the project's toolchain, or else Gradle's own.
+//
+// The task `jmh` belongs to the plugin me.champeau.jmh, which can list its own options from version 0.6 on, or it's a
+// JavaExec that the project wrote. Gradle gives each JavaExec the locale of the machine, which isn't a setting.
+constexpr const char* gradle_init_script = R"(def settingsOf = { p, task ->
+  def options = [], jvm = [], variables = [:]
+  if (task instanceof JavaExec) {
+    def main = task.hasProperty("mainClass") ? task.mainClass.orNull : task.main
+    if (main == "org.openjdk.jmh.Main") options = task.args + task.argumentProviders.collectMany { it.asArguments().toList() }
+    jvm = task.allJvmArgs.findAll { !(it ==~ /-D(file.encoding|user.(country|language|variant))(=.*)?/) }
+    variables = task.environment.findAll { it.value.toString() != System.getenv(it.key) }
+  } else if (task?.hasProperty("benchmarkParameters")) {
+    task.class.classLoader.loadClass("me.champeau.jmh.ParameterConverter").collectParameters(task, options)
+    if (task.hasProperty("environment")) variables = task.environment.get()
+  } else if (task && p.plugins.hasPlugin("me.champeau.gradle.jmh")) {
+    def block = p.extensions.getByName("jmh")
+    def names = [e: "exclude", bm: "benchmarkMode", bs: "batchSize", jvm: "jvm", jvmArgs: "jvmArgs", t: "threads",
+                 jvmArgsAppend: "jvmArgsAppend", jvmArgsPrepend: "jvmArgsPrepend", opi: "operationsPerInvocation"]
+    options.addAll(block.include ?: [])
+    names.each { key, name ->
+      if (block[name]) options += ["-" + key, [block[name]].flatten().join(key.startsWith("jvm") ? " " : ",")]
+    }
+    block.benchmarkParameters?.each { key, values -> options += ["-p", key + "=" + values.join(",")] }
+  }
+  JsonOutput.toJson([jmh: options*.toString(), jvm: jvm*.toString(), environment: variables.collect { it.key + "=" + it.value }])
+}
+allprojects { p ->
   if (p.gradle.parent != null || p.projectDir != p.gradle.startParameter.currentDir) return
   p.tasks.register("swarmperfJmh", Sync) { t ->
     def set = p.extensions.findByName("sourceSets")?.find { it.classesTaskName == wanted }
@@ -68,12 +60,17 @@ constexpr const char* gradle_init_script = R"(allprojects { p ->
     t.into("build/swarmperf/" + wanted)
     t.from(files.filter { it.name.endsWith(".jar") }) { into("lib") }
     t.from(files.filter { !it.name.endsWith(".jar") }) { into("classes") }
-    def toolchains = p.extensions.findByName("javaToolchains")
-    def java = toolchains ? toolchains.launcherFor(p.java.toolchain).get().executablePath.asFile.path
-                          : System.getProperty("java.home") + "/bin/java"
+    def isOtherSet = set && set.name != "jmh" && p.sourceSets.findByName("jmh")
+    def jmh = isOtherSet ? null : p.tasks.findByName("jmh")
+    def launcher = jmh?.hasProperty("javaLauncher") ? jmh.javaLauncher.orNull : null
+    launcher = launcher ?: p.extensions.findByName("javaToolchains")?.launcherFor(p.java.toolchain)?.get()
+    def java = launcher ? launcher.executablePath.asFile.path : System.getProperty("java.home") + "/bin/java"
+    def settings = settingsOf(p, jmh)
     def link = p.file("build/swarmperf/" + wanted + "/java")
     t.inputs.property("java", java)
+    t.inputs.property("settings", settings)
     t.doLast {
+      new File(link.parentFile, settingsFile).setText(settings, "UTF-8")
       Files.deleteIfExists(link.toPath())
       Files.createSymbolicLink(link.toPath(), new File(java).toPath())
     }
@@ -99,8 +96,9 @@ SuiteCommands gradle_task_commands(const std::vector<std::string>& words, const 
   const std::string& task = words.back();
   const std::string enter = folder == "." ? "" : "cd " + harness::quoted(folder) + " && ";
   const std::string output = "build/swarmperf/" + task;
-  const std::string script =
-      fmt::format("import java.nio.file.Files\ndef wanted = \"{}\"\n{}", task, gradle_init_script);
+  const std::string script = fmt::format(
+      "import groovy.json.JsonOutput\nimport java.nio.file.Files\ndef wanted = \"{}\", settingsFile = \"{}\"\n{}", task,
+      jmh_suite::gradle_settings_file, gradle_init_script);
   std::string gradle;
   for (const std::string& word : gradle_words) gradle += harness::quoted(word) + " ";
   // A daemon would go on compiling and collecting garbage while the benchmarks run.
@@ -128,12 +126,12 @@ Language describe_java() {
           .marker = R"(org\.openjdk\.jmh|^[[:space:]]*@Benchmark)",
           .declaration = {.words = {"@Benchmark"}, .name = R"(@Benchmark\b[^(;]*?(\w+)\s*\()"},
           .is_linked = false,
+          .settings_beside_program = jmh_suite::gradle_settings_file,
           .hashed_endings = {".jar", ".class", ".MF"},
           .hash = [](const std::string& file, const std::string& bytes) { return java_hash(file, bytes); },
           .make_stack_sampler = make_java_stack_sampler,
           .library_paths = {"java/lang/", "java/util/", "java/io/", "java/nio/", "jdk/internal/", "org/openjdk/jmh/"},
-          .built_by = gradle_task_commands,
-          .check_changed_file = refuse_changed_jmh_settings};
+          .built_by = gradle_task_commands};
 }
 
 }  // namespace harness

@@ -10,6 +10,7 @@
 
 #include "harness/process/clocks/fair_clock/self_check.h"
 #include "harness/process/clocks/fair_clock/summary.h"
+#include "harness/process/clocks/fair_clock/time_of_day.h"
 #include "harness/process/starting/preloaded.h"
 #include "harness/process/tracing/opened_files.h"
 #include "harness/support/temporary.h"
@@ -61,7 +62,8 @@ bool is_single_threaded(double ran_ns, double blocked_ns, double others_ns) {
 
 bool has_shared_core_clock() { return can_preload(clock_library); }
 
-void load_shared_core_clock(Command& command, const std::string& folder) {
+void load_shared_core_clock(Command& command, const std::string& folder, TimeOfDay time_of_day) {
+  if (time_of_day == TimeOfDay::stops) command.added[fair_clock::time_of_day_variable] = "1";
   preload(command, clock_library, folder);
   preload_installed(command, dlsym_library);
   create_report_file(command, fair_clock::summary_variable, folder + "/summary");

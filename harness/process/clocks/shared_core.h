@@ -14,8 +14,10 @@ namespace harness {
 // Returns whether the clock library is installed next to this program, and the user doesn't preload any libraries.
 bool has_shared_core_clock();
 // Preloads the clock library into the command and its children. Its reports go to `folder`, which must exist until
-// they're read.
-void load_shared_core_clock(Command& command, const std::string& folder);
+// they're read. The time of day has to stop, too, for programs that measure with it: many scripts, and Google Benchmark
+// unless CMake built it.
+enum class TimeOfDay { runs_on, stops };
+void load_shared_core_clock(Command& command, const std::string& folder, TimeOfDay time_of_day = TimeOfDay::runs_on);
 void unload_shared_core_clock(Command& command);
 bool loads_shared_core_clock(const Command& command);
 

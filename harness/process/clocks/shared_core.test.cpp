@@ -9,6 +9,7 @@
 
 #include "harness/process/clocks/fair_clock/summary.h"
 #include "harness/process/machine/machine.h"
+#include "harness/process/suite.h"
 #include "harness/support/measuring.test.h"
 #include "harness/support/temporary.h"
 
@@ -67,6 +68,21 @@ TEST(SharedCore, IsDisabledIfAnyBenchmarkWaitsForOtherThreads) {
   std::ofstream(summary) << "2000 0 0\n";
   std::ofstream(summary + ".measured") << "1000 0 0\n10 990 990\n";
   EXPECT_EQ(no_sharing_reason(command), NoSharingReason::several_threads);
+}
+
+// Google Benchmark reads the time of day unless CMake built it. A process that reads no fair clock is `other_clock`.
+TEST(SharedCore, GivesGoogleBenchmarkAFairTimeOfDay) {
+  SuiteSpec suite;
+  suite.command = {"/bin/sh", "-c", "exec date"};
+  Listing listing;
+  listing.loads_libraries = true;
+  LaunchRequest request;
+  request.benchmarks.emplace_back().suite_name = "BM_Sum";
+  request.compares_clocks = true;
+  const PreparedLaunch prepared(suite, listing, request);
+  run(prepared.command(), {});
+  EXPECT_NE(int(no_sharing_reason(prepared.command())), int(NoSharingReason::other_clock));
+  EXPECT_NE(int(no_sharing_reason(prepared.command())), int(NoSharingReason::not_loaded));
 }
 
 TEST(SharedCore, IsDisabledIfTheUserPreloadsALibrary) {

@@ -13,7 +13,6 @@
 
 #include "harness/model/shown_series.h"
 #include "harness/process/clocks/fair_clock/fast_clock.h"
-#include "harness/process/clocks/fair_clock/time_of_day.h"
 #include "harness/process/clocks/shared_core.h"
 #include "harness/process/errors/last_words.h"
 #include "harness/process/scripts/figure_pattern.h"
@@ -129,7 +128,7 @@ ScriptRun run_script(const SuiteSpec& suite, bool with_clock) {
   use_own_folders(command, suite);
   if (const std::string failure = run_prepare(suite, command); !failure.empty()) throw std::runtime_error(failure);
   prepare_result_file(suite, command, folder.path);
-  if (with_clock) load_script_clock(command, folder.path);
+  if (with_clock) load_shared_core_clock(command, folder.path, TimeOfDay::stops);
   Limits limits;
   limits.seconds = suite.limit_s;
   limits.from = suite.limit_from;
@@ -259,11 +258,6 @@ std::optional<Listing> list_script(const SuiteSpec& suite) {
     refuse_full_disk(message);
     throw Error(Exit::benchmark, message, advice);
   }
-}
-
-void load_script_clock(Command& command, const std::string& folder) {
-  load_shared_core_clock(command, folder);
-  command.added[fair_clock::time_of_day_variable] = "1";
 }
 
 void load_fast_clock(Command& command, const std::string& folder) {

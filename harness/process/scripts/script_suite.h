@@ -23,9 +23,6 @@ std::vector<ScriptFigure> reported_figures(const PrintedNumbers& numbers, const 
 // lines or a single number. Throws Error(benchmark) if it fails.
 std::optional<Listing> list_script(const SuiteSpec& suite);
 
-// Like load_shared_core_clock(), but the time of day stops, too, because many scripts measure with it.
-void load_script_clock(Command& command, const std::string& folder);
-
 // Makes the command's clocks run fast (fair_clock/fast_clock.h), if that library can be loaded. Only `init` uses this.
 void load_fast_clock(Command& command, const std::string& folder);
 

@@ -75,30 +75,16 @@ std::string command_of(const Package& package) {
   return fmt::format("env -C {} ./{}", harness::quoted(package.folder), test_binary_name);
 }
 
-// A clean checkout doesn't have a go.work that git ignores. This adds the command that creates it again, if it only
-// lists modules of the project. Returns false if the builds have to do without it.
+// A clean checkout doesn't have a go.work that git ignores. This adds the command that creates it again, with the
+// modules of the project. Returns false if the builds do without it.
 bool recreate_workspace(const fs::path& file, Recipe& recipe) {
-  const GoWorkspace workspace = read_go_workspace(file);
-  if (!workspace.affects_builds()) return false;
-  const fs::path relative = file.lexically_relative(fs::current_path());
-  const auto is_in_project = [&](const std::string& module) {
-    const std::string manifest = relative.parent_path() / module / "go.mod";
-    return fs::path(module).is_relative() &&
-           shell("git ls-files --error-unmatch " + harness::quoted(manifest)).exit == 0;
-  };
-  if (workspace.has_replacements || !std::ranges::all_of(workspace.modules, is_in_project)) {
-    append_new(recipe.remarks,
-               {fmt::format("git ignores {}, so the builds leave it out (GOWORK=off), and changes to the "
-                            "modules that it adds aren't judged",
-                            relative.string())});
-    return false;
+  const GoWorkspace workspace = read_go_workspace(file, fs::current_path());
+  if (workspace.has_other_modules) {
+    append_new(recipe.remarks, {fmt::format("{} names modules outside this repository; the builds use their releases",
+                                            file.lexically_relative(fs::current_path()).string())});
   }
-  std::string line = "test -e go.work || go work init";
-  for (const std::string& module : workspace.modules) line += " " + harness::quoted(module);
-  if (relative.has_parent_path())
-    line = fmt::format("(cd {} && {{ {}; }})", harness::quoted(relative.parent_path().string()), line);
-  append_new(recipe.commands, {line});
-  return true;
+  if (!workspace.command.empty()) append_new(recipe.commands, {workspace.command});
+  return !workspace.command.empty();
 }
 
 // Builds the benchmarks, and returns the error, or "". Go rejects a module that go.work doesn't list, unless GOWORK is

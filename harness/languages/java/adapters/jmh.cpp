@@ -10,6 +10,7 @@
 #include "harness/formats/adapters/tool_results.h"
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
+#include "harness/languages/java/adapters/gradle_settings.h"
 #include "harness/languages/java/adapters/jmh_hook.h"
 #include "harness/languages/java/adapters/jmh_retention.h"
 #include "harness/process/adapter.h"
@@ -126,6 +127,7 @@ void prepare_measurement(const AdapterRequest& request, const std::vector<std::s
 }
 
 void prepare_command(const AdapterRequest& request, Command& command) {
+  add_gradle_settings(command);
   const std::vector<std::string> users_options = normalise_options(command);
   // swarmperf reads both what JMH prints and its results.
   for (const char* option : {"-o", "-v", "-rf", "-rff"}) take_option(command, option);

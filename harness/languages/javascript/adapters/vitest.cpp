@@ -9,7 +9,7 @@
 #include "harness/formats/adapters/hook_request.h"
 #include "harness/formats/json_records.h"
 #include "harness/languages/javascript/adapters/node_hook.h"
-#include "harness/languages/javascript/adapters/node_options.h"
+#include "harness/model/ratio_version.h"
 #include "harness/process/errors/last_words.h"
 #include "harness/process/protocol/refusal.h"
 #include "harness/process/protocol/runtime_traits.h"
@@ -154,7 +154,7 @@ ADAPTER({.kind = SuiteKind::vitest,
          .read = [](const AdapterRequest& request,
                     const Outcome&) { return samples_of(request, vitest_results(request)); },
          .part_of = file_of,
-         .version = version_with_node_options,
+         .version = vitest_version,
          .reason = first_error,
          .tested = tested_with_node("Vitest", "vitest", "1.6", "5"),
          .skipped = [](const AdapterRequest& request, const Outcome&) { return skips_of(vitest_results(request)); },

@@ -9,10 +9,12 @@ import {observeBenchmarkJs} from "./benchmarkjs.mjs";
 import {load} from "./loader.mjs";
 import {passOnOptions} from "./options.mjs";
 import {observeTinybench} from "./tinybench.mjs";
+import {observeImports} from "./vitest_imports.mjs";
 import {observeContexts} from "./vm_pools.mjs";
 
 if (process.env.SWARMPERF_NODE_OPTIONS) passOnOptions(process.env.SWARMPERF_NODE_OPTIONS.split(" "));
 observeContexts();
+observeImports();
 
 const internal = /** @type {any} */ (Module);
 const packages = /(^|[\\/])(benchmark|tinybench)([\\/]|$)/;

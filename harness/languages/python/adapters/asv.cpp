@@ -11,9 +11,11 @@
 #include "harness/languages/python/adapters/python_allocations.h"
 #include "harness/languages/python/hooks/sources.h"
 #include "harness/process/adapter.h"
+#include "harness/process/protocol/refusal.h"
 #include "harness/process/protocol/runtime_traits.h"
 #include "harness/process/starting/same_seed.h"
 #include "harness/process/starting/started_program.h"
+#include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"
 
 namespace harness::asv_suite {
@@ -39,6 +41,8 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   if (request.benchmarks.empty()) set_hash_seeds(command, 1);  // A name may contain the text of a set.
   const std::filesystem::path folder = std::filesystem::absolute(request.answer).parent_path();
   write_python_hooks(folder);
+  static const TemporaryFolder session_folder;
+  command.added["SWARMPERF_ASV_FOLDER"] = session_folder.path;
   command.arguments.insert(command.arguments.end() - 1, folder / "swarmperf_asv.py");
   command.arguments.push_back(write_hook_request(request));
 }
@@ -71,6 +75,19 @@ std::vector<std::string> parse_names(const std::string& output) {
   return found;
 }
 
+// Returns the combinations of asv's matrix that the build hasn't prepared.
+std::vector<ListedSkip> parse_refusals(const AdapterRequest&, const Outcome& outcome) {
+  constexpr std::string_view prefix = "asv refusal: ";
+  std::vector<ListedSkip> refusals;
+  std::istringstream lines(outcome.output);
+  for (std::string line; std::getline(lines, line);) {
+    if (!line.starts_with(prefix)) continue;
+    const json fields = parse_json(line.substr(prefix.size()));
+    refusals.push_back(refusal(fields.at(0), fields.at(1)));
+  }
+  return refusals;
+}
+
 std::string version(const Command& command) {
   std::vector<std::string> arguments = command.arguments;
   arguments.back() = "-c";
@@ -86,6 +103,7 @@ ADAPTER({.kind = SuiteKind::asv,
          .read = parse_results,
          .names = parse_names,
          .tested = {{"asv", "0.5", "0.6", version}},
+         .skipped = parse_refusals,
          .failed = [](const AdapterRequest& request, const Outcome&) { return unfinished_benchmarks(request); },
          .reports_unawaited_work = true});
 RUNTIME_HABITS({.kind = SuiteKind::asv, .stays_in_step = true, .default_run_s = 0.2});

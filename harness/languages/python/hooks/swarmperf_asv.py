@@ -16,6 +16,10 @@ import traceback
 import types
 from typing import Any, Dict, List, Tuple
 
+from swarmperf_asv_matrix import LABEL_VARIABLE, run_combinations, settings_file
+
+run_combinations()
+label = os.environ.get(LABEL_VARIABLE, "")
 original_environment = dict(os.environ)  # the modules below remove their variables
 
 from swarmperf_allocations import JOB, Counter  # noqa: E402
@@ -44,8 +48,12 @@ import_module = importlib.import_module  # A listing replaces the original.
 
 def names_of(benchmark: Any) -> List[str]:
     if not benchmark.params:
-        return [benchmark.name]
-    return ["%s(%s)" % (benchmark.name, ", ".join(values)) for values in itertools.product(*benchmark.params)]
+        return [benchmark.name + label]
+    return ["%s(%s)%s" % (benchmark.name, ", ".join(values), label) for values in itertools.product(*benchmark.params)]
+
+
+def function_of(name: str) -> str:
+    return name.split("(")[0].split(" [")[0]
 
 
 def index_of(name: str, names: List[str]) -> int:
@@ -150,7 +158,7 @@ def find(name: str) -> Any:
     if os.path.isfile(os.path.join(root, *name.split(".")) + ".py"):  # The listing couldn't import this module, and swarmperf wants to know why.
         update_sys_path(root)
         import_module(os.path.basename(root) + "." + name)
-    return get_benchmark_from_name(root, name.split("(")[0])
+    return get_benchmark_from_name(root, function_of(name))
 
 
 def measure(name: str) -> Dict[str, Any]:
@@ -238,7 +246,7 @@ def run_all(names: List[str]) -> None:
     children don't survive one. A benchmark that fails gets no result, and swarmperf then requests it alone.
     """
     is_trial = "SWARMPERF_FUNCTIONS" in original_environment
-    isolated = [name for name in names if is_trial or name.split("(")[0].split(".")[-1].startswith(("peakmem_", "PeakMem"))]
+    isolated = [name for name in names if is_trial or function_of(name).split(".")[-1].startswith(("peakmem_", "PeakMem"))]
     others = [name for name in names if name not in isolated]
     for name in isolated:
         run_in_new_python(name)
@@ -252,10 +260,8 @@ def run_all(names: List[str]) -> None:
 
 def set_variables() -> None:
     """Sets those of asv's variables that don't describe a build."""
-    folder = root
-    while folder != "/" and not any(os.path.exists(os.path.join(folder, "asv.conf." + ending)) for ending in ("json", "jsonc")):
-        folder = os.path.dirname(folder)
-    variables = {"ASV": "true", "ASV_CONF_DIR": original_folder if folder == "/" else folder, "ASV_ENV_DIR": sys.prefix, "ASV_ENV_TYPE": "existing",
+    folder = os.path.dirname(settings_file(root)) or original_folder
+    variables = {"ASV": "true", "ASV_CONF_DIR": folder, "ASV_ENV_DIR": sys.prefix, "ASV_ENV_TYPE": "existing",
                  "ASV_ENV_NAME": "existing"}
     for name, value in variables.items():
         os.environ.setdefault(name, value)

@@ -8,6 +8,7 @@
 
 #include "harness/discovery/ecosystem.h"
 #include "harness/discovery/project_files.h"
+#include "harness/languages/python/init/asv_matrix.h"
 #include "harness/languages/python/init/python_dependencies.h"
 #include "harness/languages/python/init/python_package.h"
 #include "harness/process/starting/shell.h"
@@ -55,11 +56,13 @@ Recipe find(Search& search) {
   std::string first_problem;
   bool uses_own_environment = false;
   for (std::size_t i = 0; i < setups.size(); ++i) {
-    const PythonSetup setup = setups[i];
+    PythonSetup setup = setups[i];
     const bool is_own = !setup.python.empty();
+    const std::string python = is_own ? setup.python : users_python, problem = run_python_setup(setup, search.say);
+    const std::string variables = problem.empty() ? add_asv_matrix(python, folder, setup, search) : "";
     const std::string command =
-        fmt::format("{}{} {}", setup.env_prefix(), is_own ? setup.python : users_python, harness::quoted(folder));
-    recipe.suites = {{"asv", command, run_python_setup(setup, search.say), SuiteKind::asv}};
+        fmt::format("{}{}{} {}", variables, setup.env_prefix(), python, harness::quoted(folder));
+    recipe.suites = {{"asv", command, problem, SuiteKind::asv}};
     recipe.commands = setup.commands;
     try_listing(recipe.suites, search.say);
     reserve_names(recipe.suites, search.taken);
@@ -67,7 +70,7 @@ Recipe find(Search& search) {
     uses_own_environment = is_own && recipe.has_suite();
     if (recipe.has_suite()) break;
     if (!is_own) continue;
-    const std::vector<PythonSetup> larger = setups_with_missing_extras(files, {"asv"}, setup, recipe.suites);
+    const std::vector<PythonSetup> larger = setups_with_missing_extras(files, {"asv"}, setups[i], recipe.suites);
     if (larger.empty()) {
       recipe.remarks.push_back(abandon_own_environment(setup, first_problem));
     } else {

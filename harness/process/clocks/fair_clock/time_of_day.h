@@ -1,5 +1,5 @@
-// Many scripts time their work with time.time() or Date.now(). For them, the time of day can follow the steady clock,
-// so that it stops, too, while a thread waits for its processor.
+// Many scripts time their work with time.time() or Date.now(), and Google Benchmark may use the system's clock. For
+// them, the time of day can follow the steady clock, so that it stops, too, while a thread waits for its processor.
 #pragma once
 
 #include <cstdint>
