@@ -42,6 +42,7 @@ def test_every_kernel_and_every_folder_of_the_runtime_is_gated(tmp_path):
     used = with_all_that_they_include(ROOT / one["source"].rsplit(":", 1)[0] for one in gated_benchmarks(tmp_path / "listing.json"))
     kernels = {file for file in (ROOT / "kernels").rglob("*.simd.cpp") if file.name.split(".")[0] not in REFERENCES}
     folders = {folder for folder in (ROOT / "workloads/runtime").iterdir() if list(folder.glob("*.h"))}
+    folders.remove(ROOT / "workloads/runtime/bank_driver")  # This program only tests the runtime.
     if not HAS_NATS:  # Without libnats, the build has neither that folder nor its benchmarks.
         folders.remove(ROOT / "workloads/runtime/remote")
     assert kernels and not kernels - used

@@ -83,8 +83,8 @@ SuiteSpec read_suite(TomlReader reader, const std::string& folder, BuildRecipe& 
   suite.prepare = reader.text("prepare", "");
   if (reader.find("limit") != nullptr) suite.limit_from = "limit in bench.toml";
   suite.limit_s = reader.unit("limit", 60, parse_seconds);
-  suite.long_run_s = reader.unit("long_run", 0.5, parse_seconds);
   suite.has_explicit_long_run = reader.find("long_run") != nullptr;
+  if (suite.has_explicit_long_run) suite.long_run_s = reader.unit("long_run", {}, parse_seconds);
   if (suite.has_explicit_long_run && long_runs_in_limit * suite.long_run_s > suite.limit_s) {
     reader.fail_here(fmt::format("suite {}: a long_run of {:g} s doesn't fit into its limit; add limit = \"{:g}s\"",
                                  suite.name, suite.long_run_s, long_runs_in_limit * suite.long_run_s));

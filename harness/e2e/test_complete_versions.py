@@ -80,12 +80,12 @@ def test_a_pointer_of_git_lfs_is_no_input(theirs: Any, number: str, build: list[
     assert ("reads orders.csv, which is only a pointer of Git LFS" in gate(theirs, code).err) == (code == 3)
 
 
-def test_an_input_that_is_rewritten_in_place_is_named(theirs: Any) -> None:
+def test_an_input_that_is_rewritten_in_place_gets_a_first_run(theirs: Any) -> None:
     commit(theirs, metric_project("cat text; echo 0 1<> text") | {"text": "1\n"})
     commit(theirs, {"notes": "more"})
     for _ in "with new trials", "with kept ones":
         result = theirs.call("gate", "--all", "--json")
-        assert any('prepare = "git checkout -- text"' in finding["text"] for finding in result.json["findings"]), result.out
+        assert any(name.endswith("(first run)") for name in result.verdicts()), result.out
 
 
 @pytest.mark.parametrize("is_removed", [False, True], ids=["shallow", "removed"])

@@ -12,13 +12,9 @@
 #include <vector>
 
 #include "harness/model/model.h"
+#include "harness/support/bad_format.h"
 
 namespace harness {
-
-// Says what's wrong with a file, and where: "line 7: ...", "record 3 ('name'): ...".
-struct BadFormat : std::runtime_error {
-  using std::runtime_error::runtime_error;
-};
 
 struct Input {
   std::string path;  // as the user typed it; a folder if the format consists of one

@@ -10,7 +10,7 @@
 namespace gate {
 namespace {
 
-constexpr double very_cheap_pair_s = 1, cheap_pair_s = 10;
+constexpr double very_cheap_pair_s = 1, cheap_pair_s = 10, affordable_pair_s = 60;
 
 // A large change seldom has the same size in short and plain runs.
 double margin_for(const PlainPairs& pairs, double tolerance) {
@@ -19,7 +19,8 @@ double margin_for(const PlainPairs& pairs, double tolerance) {
 
 // In a long suite, noise would put some benchmark beyond its tolerance in every pair.
 double margin_for_more_pairs(const PlainPairs& pairs) {
-  constexpr double wide_margin = 0.14, tolerances = 3;
+  constexpr double tolerances = 3;
+  const double wide_margin = std::log(pairs.pair_s <= affordable_pair_s ? 1.15 : 1.25);
   const double wide = pairs.has_ratios ? std::max(pairs.tolerance, wide_margin) : tolerances * pairs.tolerance;
   return margin_for(pairs, pairs.pair_s <= cheap_pair_s ? pairs.tolerance : wide);
 }

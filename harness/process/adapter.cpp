@@ -10,7 +10,6 @@
 #include <set>
 #include <sstream>
 
-#include "harness/formats/format.h"
 #include "harness/process/clocks/shared_core.h"
 #include "harness/process/errors/last_words.h"
 #include "harness/process/language.h"
@@ -18,6 +17,7 @@
 #include "harness/process/protocol/strict_listing.h"
 #include "harness/process/starting/private_folders.h"
 #include "harness/process/tracing/opened_files.h"
+#include "harness/support/bad_format.h"
 #include "harness/support/error.h"
 #include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"

@@ -78,7 +78,7 @@ bool would_hide_last_commit(const Request& request, const VersionPair& sides, To
   const std::string store = tools.store.path();
   const std::vector<std::string> files = changed_sources(".", store);
   if (files.empty() || !may_all_be_unused(".", store)) return false;
-  bool is_hidden = git("rev-parse --verify --quiet HEAD~1", ".").exit == 0;
+  bool is_hidden = git("rev-parse --verify -q HEAD~1", ".").exit == 0;
   try {
     is_hidden = is_hidden && !is_any_used(files, request, sides, tools);
   } catch (const Error& error) {
