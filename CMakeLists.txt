@@ -20,6 +20,7 @@ set(SWARMPERF_PARTS ${default_parts} CACHE STRING
     "what to build: all, or of these a list: tool (the program), agents, bench, harness, runtime, training (libraries), suites (our benchmarks)")
 include(cmake/parts.cmake)
 include(cmake/dependencies.cmake)
+include(packaging/static/prefer.cmake)  # It has to choose the archives before any folder looks for a library.
 
 find_program(CCACHE ccache)
 if(CCACHE)
@@ -49,9 +50,7 @@ if(PROJECT_IS_TOP_LEVEL)  # what warns a project that takes this one in is not i
 endif()
 # Source locations in the suite's declaration, and equal binaries from different folders.
 add_compile_options(-ffile-prefix-map=${PROJECT_SOURCE_DIR}/=)
-include(cmake/old_paths.cmake)
-include(cmake/old_names.cmake)
-include_directories(${PROJECT_SOURCE_DIR} ${old_paths})
+include_directories(${PROJECT_SOURCE_DIR})
 
 # A file's role is the suffix before .cpp; a folder's CMakeLists.txt only calls this.
 include(cmake/roles.cmake)

@@ -20,12 +20,14 @@ dependencies:
   - cli11=2
   - elfutils=0.194
   - fmt=12
+  - libarchive=3
   - libpq=18
   - libutf8proc=2
   - nlohmann_json=3
   - pugixml=1
   - sqlitecpp=3
   - tomlplusplus=3
+  - utfcpp=4
   - xxhash=0.8
   - zlib=1
   # libraries of the runtime

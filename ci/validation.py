@@ -68,9 +68,9 @@ def lanes_here(listed: str) -> str:
 
 
 def compatibility(options) -> Step:
-    lanes = lanes_here(run(TOOL, "list", "--lanes", "none").stderr)
+    lanes = lanes_here(run(TOOL, "list", "--platforms", "none").stderr)
     with tempfile.TemporaryDirectory() as scratch:  # one launch each is no history to keep
-        done = run(TOOL, "run", "--quiet", "--json", "--db", f"{scratch}/lanes.db", "--launches", 1, "--lanes", lanes, "-f", "core/*")
+        done = run(TOOL, "run", "--quiet", "--json", "--db", f"{scratch}/lanes.db", "--processes", 1, "--platforms", lanes, "-f", "core/*")
     if done.returncode not in (0, 5):
         return Step("compatibility", False, last_line(done))
     report = json.loads(done.stdout)
@@ -120,7 +120,7 @@ def regressions(options) -> Step:
 
 
 def must_haves(options: argparse.Namespace) -> Step:
-    done = run(TOOL, "budget", "--json", "--dry-run", "--db", options.db)
+    done = run(TOOL, "targets", "--json", "--dry-run", "--db", options.db)
     if done.returncode != 0:
         return Step("must-haves", False, last_line(done), ["scripts/bench measures"])
     were_met = json.loads(REFERENCE.read_text())["met_must_haves"]
@@ -130,7 +130,7 @@ def must_haves(options: argparse.Namespace) -> Step:
 
 
 def grade(options) -> Step:
-    done = run(TOOL, "budget", "--json", "--dry-run", "--db", options.db)
+    done = run(TOOL, "targets", "--json", "--dry-run", "--db", options.db)
     if done.returncode != 0:
         return Step("grade", False, last_line(done), ["scripts/bench measures"])
     card = json.loads(done.stdout)

@@ -6,12 +6,12 @@
 
 #include "harness/formats/format.h"
 #include "harness/formats/limits.h"
-#include "harness/formats/text_decoding.h"
+#include "harness/text/text_decoding.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   harness::Input input{"file", ""};
   try {
-    input.text = harness::plain_text(std::string(reinterpret_cast<const char*>(data), size));
+    input.text = harness::decode_text(std::string(reinterpret_cast<const char*>(data), size)).text;
     harness::check_nesting(input.text);
   } catch (const harness::BadFormat&) {
     return 0;

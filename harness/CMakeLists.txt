@@ -1,5 +1,4 @@
 # One library of the engine, one executable of the command line, one of the tests.
-include(${PROJECT_SOURCE_DIR}/packaging/static/prefer.cmake)
 include(${PROJECT_SOURCE_DIR}/cmake/embed.cmake)
 require_package(nlohmann_json)
 require_package(fmt)
@@ -31,12 +30,11 @@ foreach(source ${language_sources})
     list(APPEND sources ${source})
   endif()
 endforeach()
-# Only programs for an earlier version call these, so the linker leaves them out of swarmperf.
-file(GLOB compat_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/compat/harness/*.cpp)
-set_source_files_properties(${compat_sources} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-add_library(harness STATIC ${compat_sources} engine.cpp ${sources})
+add_library(harness STATIC engine.cpp ${sources})
 target_link_libraries(harness PUBLIC nlohmann_json::nlohmann_json fmt::fmt SQLiteCpp tomlplusplus::tomlplusplus Threads::Threads)
-link_system_libraries(harness sqlite3 xxhash dw elf utf8proc z)
+link_system_libraries(harness archive sqlite3 xxhash dw elf utf8proc z)
+require_headers(UTFCPP_INCLUDE_DIR utfcpp utf8.h)
+include_directories(SYSTEM ${UTFCPP_INCLUDE_DIR})
 if(SWARMPERF_STATIC)
   target_link_libraries(harness INTERFACE "$<BUILD_INTERFACE:${decompressors}>")
 endif()
@@ -294,12 +292,7 @@ target_link_libraries(same_code PRIVATE harness)
 add_executable(compare_example ${CMAKE_SOURCE_DIR}/docs/examples/compare.cpp)
 target_link_libraries(compare_example PRIVATE harness)
 add_dependencies(compare_example swarmperf-control)
-
-# Every old header path still leads to a header.
-add_library(harness_old_paths OBJECT ${old_paths}/harness.cpp)
-target_link_libraries(harness_old_paths PRIVATE harness)
-add_dependencies(harness_tests harness_old_paths)
-unoptimised(compare_example harness_old_paths)
+unoptimised(compare_example)
 
 # What the tests measure: a stranger's executable, and where everything is.
 add_executable(stranger e2e/stranger/bench.cpp)

@@ -23,18 +23,15 @@ Engine::Engine(Store& store, Listener& listener)
 
 Engine::Engine(Store& store, Listener& listener, Launcher& launcher) : tools_{store, launcher, listener} {}
 
-ComparisonResult Engine::compare(const Request& request) { return compare(request, nullptr); }
-ComparisonResult Engine::compare(const Request& request, const StoppingRule& rule) { return compare(request, &rule); }
-
-ComparisonResult Engine::compare(const Request& request, const StoppingRule* rule) {
+ComparisonResult Engine::compare(const Request& request) {
   const bool are_refs = request.base.kind == Source::Kind::ref && request.head.kind == Source::Kind::ref;
   if (!request.release.empty() && !are_refs)
     throw Error(Exit::usage, "a release is a ref: it goes with refs, not with builds or commands", Setting::release);
   if (are_refs) warn_if_filter_matches_nothing(request.measuring, "", tools_);
   const auto find_commits = [&](ComparisonResult& result, double measuring_s, double limit_s) {
-    if (rule == nullptr) bisect_worst_cause(result, request, tools_, measuring_s, limit_s);
+    bisect_worst_cause(result, request, tools_, measuring_s, limit_s);
   };
-  return build_and_compare(request, tools_, {.find_commits = find_commits, .rule = rule});
+  return build_and_compare(request, tools_, {.find_commits = find_commits});
 }
 
 RunResult Engine::run(const RunRequest& request) {

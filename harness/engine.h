@@ -21,8 +21,6 @@
 
 namespace harness {
 
-struct StoppingRule;
-
 // Saves its measurements in `store`, and reports progress to `listener`. Every call throws Error if it can't produce a
 // result.
 class Engine {
@@ -34,8 +32,6 @@ class Engine {
 
   // Finds out which benchmarks are slower, faster or the same.
   ComparisonResult compare(const Request& request);
-  // Measures the same pairs, but judges them by a custom rule instead of the gate's (stopping_rule.h).
-  ComparisonResult compare(const Request& request, const StoppingRule& rule);
   // Measures how long each benchmark of this build takes.
   RunResult run(const RunRequest& request);
   // Finds the functions in which a benchmark spends its time.
@@ -46,11 +42,8 @@ class Engine {
   Backfilled backfill(const BackfillRequest& request);
 
  private:
-  ComparisonResult compare(const Request& request, const StoppingRule* rule);
   std::unique_ptr<Launcher> processes_;  // null if the caller supplied a launcher
   Tools tools_;
 };
 
 }  // namespace harness
-
-#include "compat/names/engine.h"

@@ -99,15 +99,6 @@ if(with_tests AND NOT EMSCRIPTEN)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
   role_tests(kernels_tests ${CMAKE_CURRENT_SOURCE_DIR} swarmperf_kernels Eigen3::Eigen)
   target_compile_options(kernels_tests PRIVATE "$<$<CONFIG:Release>:-O1;-g0>")  # Their reference loops are too slow without.
-  if(avx512 IN_LIST isa_names)
-    # Programs that name a header by its old path still compile. The pass with the most headers sees them all.
-    add_library(kernels_old_paths OBJECT ${old_paths}/kernels.cpp)
-    target_include_directories(kernels_old_paths PRIVATE ${generated})
-    target_include_directories(kernels_old_paths SYSTEM PRIVATE ${xsimd_folder})
-    target_compile_definitions(kernels_old_paths PRIVATE $<TARGET_PROPERTY:kernels_avx512,COMPILE_DEFINITIONS>)
-    target_compile_options(kernels_old_paths PRIVATE ${isa_flags_avx512} -Wno-unused-function)
-    add_dependencies(kernels_tests kernels_old_paths)
-  endif()
   foreach(isa ${isa_names})
     # The header that is compiled beforehand is an object to CMake, and none to nm.
     add_test(NAME kernels.isa_symbols.${isa}

@@ -18,16 +18,12 @@ set(CPACK_DEBIAN_TOOL_PACKAGE_NAME swarmperf)
 # These are only suggested, so that apt doesn't install them by default. Comparing two executables needs none of them.
 set(CPACK_DEBIAN_TOOL_PACKAGE_SUGGESTS "git, nodejs, python3-matplotlib, valgrind, ninja-build, lld")
 set(CPACK_COMPONENT_TOOL_DESCRIPTION "Compares two versions of a program on one machine and says slower, faster, same or unsure.")
-# Earlier versions had a separate package for the report, which this one replaces.
-foreach(relation PROVIDES REPLACES BREAKS)
-  set(CPACK_DEBIAN_TOOL_PACKAGE_${relation} swarmperf-report)
-endforeach()
 set(CPACK_DEBIAN_DEV_PACKAGE_NAME libswarmperf-dev)
 # Users link the static libraries against their own C library, which must not be older than the one used to compile them.
 execute_process(COMMAND getconf GNU_LIBC_VERSION OUTPUT_VARIABLE c_library OUTPUT_STRIP_TRAILING_WHITESPACE)
 string(REPLACE "glibc " "" c_library "${c_library}")
 set(CPACK_DEBIAN_DEV_PACKAGE_DEPENDS "libbenchmark-dev, libc6-dev (>= ${c_library})")
 set(CPACK_DEBIAN_DEV_PACKAGE_RECOMMENDS
-    "libdw-dev, libfmt-dev, libsqlite3-dev, libsqlitecpp-dev, libtomlplusplus-dev, libutf8proc-dev, libxxhash-dev, nlohmann-json3-dev, zlib1g-dev, libcpp-httplib-dev, liblz4-dev, libsodium-dev, libcurl4-openssl-dev, libnats-dev, pkgconf")
+    "libarchive-dev, libdw-dev, libfmt-dev, libsqlite3-dev, libsqlitecpp-dev, libtomlplusplus-dev, libutf8proc-dev, libxxhash-dev, nlohmann-json3-dev, zlib1g-dev, libcpp-httplib-dev, liblz4-dev, libsodium-dev, libcurl4-openssl-dev, libnats-dev, pkgconf")
 set(CPACK_COMPONENT_DEV_DESCRIPTION "Headers, libraries and a CMake package: declare benchmarks, measure from a program, or use the agent runtime.")
 include(CPack)

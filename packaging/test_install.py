@@ -3,6 +3,7 @@ that other projects can use the libraries in every way that CMake offers."""
 import fcntl
 import os
 import re
+import shlex
 import shutil
 import subprocess
 import tarfile
@@ -118,6 +119,29 @@ def test_postgresql_support_is_built_in(call):
     assert "/nowhere" in result.stderr and "without PostgreSQL" not in result.stderr
 
 
+def link_command(build: Path) -> list[str]:
+    last = run("ninja", "-C", build, "-t", "commands", "swarmperf").stdout.splitlines()[-1]
+    return shlex.split(last.split(" && ")[1])
+
+
+@pytest.mark.skipif(not Path("/etc/debian_version").exists(), reason="not installed: Debian's static libraries")
+def test_the_program_of_a_release_links_statically(tmp_path):
+    """Compiling a release takes many minutes, so this links the objects of the usual build with a release's options and libraries."""
+    if "/usr/bin/c++" not in link_command(BUILD):
+        pytest.skip("not installed: Debian's compiler, whose objects fit its static libraries")
+    built = run(ROOT / "scripts/build", "package", "only_shared", "no_kerberos")
+    assert built.returncode == 0, built.stdout[-3000:] + built.stderr
+    usual, static = link_command(BUILD), link_command(ROOT / "build/package")
+    if any(word.endswith("libpq.so") for word in usual) and not any(word.endswith("libpq.a") for word in static):
+        pytest.skip("not installed: PostgreSQL's static libraries")
+    objects = [BUILD / word for word in usual if word.endswith(".o")]
+    rest = [BUILD / word if word in usual and word.startswith("harness/") else word for word in static[1:] if not word.endswith(".o")]
+    linked = run(static[0], *objects, *rest, "-o", tmp_path / "swarmperf", cwd=ROOT / "build/package")
+    assert linked.returncode == 0, linked.stderr
+    assert "INTERP" not in run("readelf", "--program-headers", tmp_path / "swarmperf").stdout
+    assert run(tmp_path / "swarmperf", "--version").stdout.startswith("swarmperf ")
+
+
 def test_the_archive_contains_no_build_paths(installed):
     """Looks for our own subfolders, because a clone at /src, as in many containers, would also match paths in third-party libraries."""
     build_paths = [f"{ROOT}/{folder}/".encode() for folder in ("build", "harness", "kernels", "workloads")]
@@ -157,15 +181,16 @@ def build_consumer(way: str, components: str, **settings) -> Path:
 
 
 def test_find_package(package, tmp_path):
-    examples = [ROOT / "docs/examples" / name for name in ("echo_agent.cpp", "waiting_agents.cpp")]
-    examples.append(ROOT / "packaging/fixture/consumer/earlier.cpp")  # uses old header paths and the classes in compat/
+    examples = sorted((ROOT / "docs/examples").glob("*.cpp"))
     build = build_consumer("package", "bench;harness;runtime", CMAKE_PREFIX_PATH=package, EXAMPLES=";".join(map(str, examples)))
     assert run(build / "use_bench", "--benchmark_list_tests").stdout == "consumer/sum\n"
     assert run(build / "use_harness", tmp_path / "store.db").stdout == "a store and an engine\n"
     assert run(build / "use_runtime").stdout == "32\n"
     assert run(build / "echo_agent", timeout=60).stdout == "hello\n"
-    assert run(build / "earlier", timeout=60).stdout == "3 answers, 4 subtasks, a sum of 6, a letter to 2, 0 agents\n"
     assert run(build / "waiting_agents", timeout=60).stdout.startswith("60 answers.")
+    assert run(build / "group", timeout=60).stdout == "value 0 is blue\n"
+    assert run(build / "bank", tmp_path / "journal", timeout=60).stdout == "done\nrepeated\n70 and 30\n"
+    assert run(build / "compare", "./old", "./new", cwd=tmp_path, timeout=60).returncode not in (0, 1), "there are no such programs"
 
 
 # Building as a subdirectory recompiles all the agents' sources, which takes minutes. The next test checks that build's commands without running

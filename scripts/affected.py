@@ -14,15 +14,14 @@ PARTS = {
     r"workloads/runtime/js/README\.md": "node harness",
     r".*\.md$|docs/": "harness",  # Its tests check the manual against the program.
     r"harness/store/schema/|harness/report/": "harness reports",
-    r"harness/|compat/harness/": "harness",
+    r"harness/": "harness",
     r"kernels/.*\.test\.(cpp|h)$": "kernels",
     r"workloads/runtime/(llm|remote)/": "network",
-    r"(workloads|compat)/.*\.test\.(cpp|h)$": "runtime",
+    r"workloads/.*\.test\.(cpp|h)$": "runtime",
     r"workloads/runtime/js/.*\.(mjs|ts|json)$": "node",
     r".*\.(bench|cases|peer)\.|baselines/|bench\.toml|workloads/(peers|wasm)/": "benchmarks",
     r"kernels/": "kernels runtime node",
     r"workloads/runtime/agents/": "runtime network",  # WebAssembly doesn't have it.
-    r"compat/swarm/": "runtime",
     r"workloads/": "runtime node",
     r"reports/|ci/studies/": "reports",
     r"ci/|packaging/|action\.yml": "scripts harness",

@@ -52,7 +52,7 @@ def test_what_was_measured_is_reported(bench, arguments, environment, store):
 @pytest.mark.parametrize("arguments, passed", [
     (["--everything", "-q"], ["-q"]),
     (["-f", "core/dot"], ["-f", "core/dot"]),
-    (["--lanes=node/simd"], ["--lanes=node/simd"]),
+    (["--platforms=node/simd"], ["--platforms=node/simd"]),
     (["--targets", "-f", "core/dot"], ["--targets", "-f", "core/dot"]),
     (["--budget", "5m"], ["--targets", "--budget", "5m"]),
 ])

@@ -36,7 +36,7 @@ def test_the_picture_is_of_the_stored_run():
 
 
 def test_the_stored_run_has_todays_must_haves():
-    targets = tomllib.loads((publishing.ROOT / "baselines/budgets.toml").read_text())["budget"]
+    targets = tomllib.loads((publishing.ROOT / "baselines/targets.toml").read_text())["target"]
     titles = {target["title"].removesuffix(" under Node") for target in targets if target["tier"] == 1}
     assert {row["title"] for row in RUN["must_haves"]} == titles
 

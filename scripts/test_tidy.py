@@ -40,7 +40,7 @@ ANY = {path: HEAD for path in (
     "harness/model/model.h", "harness/stats/a.h", "harness/process/a.h", "harness/store/a.h", "harness/bench/bench.h",
     "harness/text/a.h", "harness/screens/a.h", "harness/languages/go/a.h",
     "harness/gate/a.h", "harness/cli/a.h", "kernels/testing.h", "kernels/isa/a.h", "kernels/linear/a.h", "kernels/neural/a.h",
-    "workloads/runtime/state/a.h", "workloads/runtime/agents/a.h", "workloads/daa/a.h")} | {"compat/headers.txt": "# old, new\nkernels/old.h kernels/isa/a.h\n"}
+    "workloads/runtime/state/a.h", "workloads/runtime/agents/a.h", "workloads/daa/a.h")}
 
 LAYERS = [
     # path, header, allowed
@@ -72,7 +72,6 @@ LAYERS = [
     ("kernels/linear/b.cpp", "harness/bench/bench.h", False),
     ("kernels/linear/b.bench.cpp", "harness/bench/bench.h", True),
     ("kernels/linear/b.bench.cpp", "harness/model/model.h", False),
-    ("kernels/linear/b.cpp", "kernels/old.h", False),
     ("workloads/daa/b.cpp", "kernels/neural/a.h", True),
     ("workloads/daa/b.cpp", "workloads/runtime/state/a.h", True),
     ("workloads/runtime/agents/b.cpp", "kernels/neural/a.h", True),
@@ -83,8 +82,6 @@ LAYERS = [
     ("workloads/runtime/agents/b.bench.cpp", "harness/bench/bench.h", False),
     ("workloads/daa/b.bench.cpp", "harness/bench/bench.h", True),
     ("workloads/native_main.cpp", "harness/bench/bench.h", True),
-    ("workloads/daa/b.cpp", "compat/swarm/a.h", False),
-    ("compat/swarm/b.cpp", "compat/swarm/a.h", True),
 ]
 
 
@@ -93,22 +90,12 @@ def test_layers(tmp_path, path, header, allowed):
     assert bool(tidy.layers(tree(tmp_path, {**ANY, path: include(header)}))) != allowed
 
 
-@pytest.mark.parametrize("path, rest, allowed", [("harness/gate/a.h", "", True), ("harness/gate/a.h", "int f();\n", False), ("harness/gate/b.h", "", False)])
-def test_only_the_last_line_of_a_header_includes_its_earlier_names(tmp_path, path, rest, allowed):
-    files = {**ANY, "compat/names.txt": "harness/gate/a.h gate\n  Old = New\n", path: include("compat/names/a.h") + rest}
-    assert bool(tidy.layers(tree(tmp_path, files))) != allowed
-
-
-def test_earlier_names_that_no_header_includes_are_reported(tmp_path):
-    assert "harness/gate/a.h must end with" in tidy.layers(tree(tmp_path, {**ANY, "compat/names.txt": "harness/gate/a.h gate\n  Old = New\n"}))[0]
-
-
 def test_installed(tmp_path):
     files = ANY | {"harness/model/model.h": include("harness/gate/a.h"), "packaging/headers.txt": "# all\nharness/model/model.h\nkernels/isa/a.h\nharness/lost.h\n"}
     lost, included = tidy.installed(tree(tmp_path, files))
     assert "harness/lost.h isn't there" in lost and "harness/gate/a.h isn't installed" in included
-    files |= {"harness/lost.h": HEAD, "harness/model/model.h": HEAD, "packaging/headers.txt": "harness/model/model.h\n"}
-    assert "compat/headers.txt: kernels/isa/a.h isn't installed" in tidy.installed(tree(tmp_path, files))[0], "old paths lead there"
+    files |= {"harness/model/model.h": HEAD, "packaging/headers.txt": "harness/model/model.h\n# These are only included.\nharness/gate/a.h\n"}
+    assert tidy.installed(tree(tmp_path, files)) == ["packaging/headers.txt: no installed header includes harness/gate/a.h"]
 
 
 DOORS = [
@@ -149,8 +136,7 @@ def test_states(tmp_path, line, found):
     ("harness/gate/a.cpp", 'if (named.first == "native/avx2") {', 1),
     ("harness/gate/a.cpp", 'if (is_native_platform(series.lane) || program == "node") {', 0),
     ("harness/gate/a.test.cpp", "suite.kind = SuiteKind::jmh;", 0),
-    ("harness/languages/java/a.cpp", 'if (kind == SuiteKind::jmh && lane == "jvm") {', 0),
-    ("compat/a.h", "if (kind == SuiteKind::jmh) {", 0)])
+    ("harness/languages/java/a.cpp", 'if (kind == SuiteKind::jmh && lane == "jvm") {', 0)])
 def test_languages(tmp_path, path, line, found):
     assert len(tidy.languages(tree(tmp_path, {path: HEAD + line + "\n"}))) == found
 

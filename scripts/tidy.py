@@ -83,9 +83,11 @@ DOORS = {
     r"gtest/|gmock/": r".*\.test\.cpp|.*/testing\.h|cmake/print_processor_time\.cpp",
     r"CLI/": r"harness/cli/(app\.cpp|command_tree\.h)",
     r"toml\+\+/|toml\.h": r"harness/config/toml_reader\.h|packaging/static/tomlplusplus\.cpp",
-    r"zlib\.h": r"harness/support/inflate\.cpp|docs/examples/train_digits\.cpp",
-    r"pugi": r"harness/formats/xml\.cpp",
-    r"elfutils/": r"harness/(profile/(call_stacks|source_frames)|binary/debug_build)\.cpp",
+    r"zlib\.h": r"harness/formats/input_file\.cpp|docs/examples/train_digits\.cpp",
+    r"archive(_entry)?\.h": r"harness/support/archive\.cpp",
+    r"utf8\.h": r"harness/(text/(text_decoding|utf8)|formats/csv_table)\.cpp",
+    r"pugi": r"harness/(formats/junit|languages/cpp/\w+/catch2)\.cpp",
+    r"elfutils/": r"harness/(profile/(call_stacks|source_frames)|binary/(debug_build|elf_file))\.cpp",
     r"utf8proc\.h": r"harness/text/(unicode_normalization|utf8)\.cpp",
     r"lz4\.h": r"workloads/runtime/state/compression\.cpp",
     r"httplib\.h": r"workloads/runtime/monitor/alerts/webhook\.(test\.)?cpp",
@@ -171,22 +173,8 @@ def may_include(path: str, header: str) -> bool:
 
 def layers(tree: Tree) -> list[str]:
     """Includes go only where the table allows."""
-    problems = []
-    moved = {row[0]: row[1:] for row in map(str.split, tree.text.get("compat/headers.txt", "").splitlines()) if row}
-    renamed = re.findall(r"^\w\S*", tree.text.get("compat/names.txt", ""), re.MULTILINE)
-    problems += [f"compat/names.txt: {path} must end with #include \"compat/names/{Path(path).name}\"" for path in renamed
-                 if not tree.text.get(path, "").endswith(f'#include "compat/names/{Path(path).name}"\n')]
-    for path, number, header in tree.includes():
-        if header in moved and header not in tree.text:
-            problems.append(f"{path}:{number}: {header} is an old path; include {' or '.join(moved[header])}")
-        if within(header, "compat/names"):
-            if path not in renamed or Path(header).name != Path(path).name or number != len(tree.text[path].splitlines()):
-                problems.append(f"{path}:{number}: only the header whose earlier names are in {header} includes it, in its last line")
-        elif within(header, "compat") and not within(path, "compat"):
-            problems.append(f"{path}:{number}: {header} is there for older programs; include what took its place")
-        if header.split("/")[0] in ("harness", "kernels", "workloads") and header in tree.text and not may_include(path, header):
-            problems.append(f"{path}:{number}: {Path(path).parent} may not include {header}")
-    return problems
+    return [f"{path}:{number}: {Path(path).parent} may not include {header}" for path, number, header in tree.includes()
+            if header.split("/")[0] in ("harness", "kernels", "workloads") and header in tree.text and not may_include(path, header)]
 
 
 def states(tree: Tree) -> list[str]:
@@ -236,14 +224,15 @@ def flags(tree: Tree) -> list[str]:
 
 
 def installed(tree: Tree) -> list[str]:
-    """Every installed header is there, and so is what it includes: other programs compile it."""
-    rows = [line.split() for line in tree.text.get("compat/headers.txt", "").splitlines() if not line.startswith("#")]
-    listed = {line for line in tree.text.get(INSTALLED, "").splitlines() if line and not line.startswith("#")}
-    wanted = {(path, header) for path, _, header in tree.includes() if path in listed and header in tree.text}
-    wanted |= {("compat/headers.txt", header) for row in rows for header in row[1:] if header in tree.text}
-    wanted |= {("compat/names.txt", header) for header in re.findall(r"(?<!\S)[\w/]+\.h\b", tree.text.get("compat/names.txt", "")) if header in tree.text}
-    return ([f"{INSTALLED}: {header} isn't there; if it moved, add its old path to compat/headers.txt" for header in sorted(listed - set(tree.text))]
-            + [f"{path}: {header} isn't installed; add it to {INSTALLED}" for path, header in sorted(wanted) if header not in listed])
+    """The headers that the manual includes are installed, and so is what they include, but nothing else."""
+    named, _, included = ({line for line in part.splitlines() if line.endswith(".h")}
+                          for part in tree.text.get(INSTALLED, "").partition("# These are only"))
+    listed = named | included
+    wanted = {(path, header) for path, text in tree.text.items() if path in listed or path.endswith("README.md") or within(path, "docs")
+              for header in re.findall(r'#\s*include "(.*)"', text) if header in tree.text}
+    return ([f"{INSTALLED}: {header} isn't there" for header in sorted(listed - set(tree.text))]
+            + [f"{path}: {header} isn't installed; add it to {INSTALLED}" for path, header in sorted(wanted) if header not in listed]
+            + [f"{INSTALLED}: no installed header includes {header}" for header in sorted(included - {header for _, header in wanted})])
 
 
 def doors(tree: Tree) -> list[str]:
@@ -386,8 +375,6 @@ def owners(tree: Tree) -> list[str]:
             continue
         if TEST.search(path) or FOR_TESTS_OR_BY_HAND.fullmatch(path) or re.search(r"\.(bench|peer)\.", file.name) or file.name.startswith("__"):
             continue
-        if within(path, "compat") and f" {path}" in tree.text.get("compat/headers.txt", ""):
-            continue  # CMake writes a header at the old path, which includes it.
         if f'#include "{path}"' in tree.text.get("workloads/runtime/README.md", ""):
             continue  # It's a header of templates for users, and the tests compile the README's examples.
         wanted = re.compile(rf'"{re.escape(path)}\\?"' if file.suffix == ".h" else

@@ -50,7 +50,7 @@ GROUPS = [
     Group("runtime's programs", PYTHON, "network", ("workloads/runtime/",), (("release", "runtime_programs"),), is_quick=False),
     Group("suites and packages", PYTHON, "benchmarks", NEED_EVERYTHING, EVERYTHING, is_quick=False),
     Group("suite protocol", CPP, "benchmarks", ("harness::Suites/SuiteConformance.",), EVERYTHING, is_quick=False),
-    Group("suites in Node", NODE, "benchmarks", ("", "workloads/runtime/js/earlier_versions.test.mjs"), (("wasm",),), is_quick=False),
+    Group("suites in Node", NODE, "benchmarks", ("",), (("wasm",),), is_quick=False),
 ]
 # These are in the quick tier whatever they cost: the rules of style, and one gate that really builds and measures.
 ALWAYS_QUICK = STYLE_TESTS, "harness/e2e/test_each_language.py::test_four_times_the_work_fails_the_gate[cpp]"

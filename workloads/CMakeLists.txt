@@ -26,10 +26,6 @@ if(NOT EMSCRIPTEN)
     string(APPEND role_excluded "|/runtime/llm/")
   endif()
 endif()
-if(NOT EMSCRIPTEN)  # what programs written for an earlier version still use
-  role_sources(older_sources lib ${PROJECT_SOURCE_DIR}/compat/swarm)
-  list(APPEND sources ${older_sources})
-endif()
 if(EMSCRIPTEN)  # no sockets, LZ4, libsodium, SQLite or JSON there
   list(FILTER sources EXCLUDE REGEX "/scalability/(cycle|round|task_routes|wire/)|/monitor/alerts/|/state/(compression|sqlite_file|step_log|store|tensor)|/signatures/")
 endif()
@@ -82,12 +78,6 @@ if(NOT EMSCRIPTEN)
   string(APPEND role_excluded "|/runtime/(llm|remote)/")  # These have network_tests.
   runtime_tests(workloads_tests ${CMAKE_CURRENT_SOURCE_DIR})
   link_httplib(workloads_tests)
-  role_sources(older_tests test ${PROJECT_SOURCE_DIR}/compat/swarm)
-  target_sources(workloads_tests PRIVATE ${older_tests})
-  add_library(workloads_old_paths OBJECT ${old_paths}/workloads.cpp)
-  target_link_libraries(workloads_old_paths PRIVATE agents swarmperf_bench)
-  add_dependencies(workloads_tests workloads_old_paths)
-  unoptimised(workloads_old_paths)
 
   # runtime/js/agent_bank.test.mjs runs its generated programs on the C++ agents with this.
   add_executable(bank_driver runtime/bank_driver/main.cpp)

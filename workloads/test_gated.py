@@ -60,9 +60,9 @@ def is_judged(benchmark, metric):
 @pytest.mark.skipif(not HAS_NATS, reason="not installed: libnats, without which some targets' benchmarks are only placeholders")
 def test_the_gate_judges_the_figure_of_each_target_unless_a_reason_is_given(tmp_path):
     gated, wrong = list(gated_benchmarks(tmp_path / "listing.json")), []
-    for target in tomllib.loads((ROOT / "baselines/budgets.toml").read_text())["budget"]:
-        platforms = target.get("lane", "") + target.get("differs_from", "")
-        is_default = target.get("impl", "own") == "own" and target.get("lane") != "native/scalar" and not re.search("chromium|browser", platforms)
+    for target in tomllib.loads((ROOT / "baselines/targets.toml").read_text())["target"]:
+        platforms = target.get("platform", "") + target.get("differs_from", "")
+        is_default = target.get("impl", "own") == "own" and target.get("platform") != "native/scalar" and not re.search("chromium|browser", platforms)
         matching = [one for one in gated if is_default and fnmatchcase(one["name"], target.get("benchmark", ""))]
         if "benchmark" in target and any(is_judged(one, target.get("metric", "")) for one in matching) == ("not_gated" in target):
             wrong.append(target["id"])
@@ -78,9 +78,9 @@ def test_the_checklist_marks_the_benchmarks_that_only_run_natively():
 
 
 def test_each_must_have_with_a_benchmark_of_the_runtime_names_its_platforms():
-    for target in tomllib.loads((ROOT / "baselines/budgets.toml").read_text())["budget"]:
+    for target in tomllib.loads((ROOT / "baselines/targets.toml").read_text())["target"]:
         if target["tier"] == 1 and not target.get("benchmark", "quality/").startswith("quality/"):
-            assert re.match("native/|node/", target.get("lane", "")), target["id"]
+            assert re.match("native/|node/", target.get("platform", "")), target["id"]
 
 
 def test_a_database_with_the_old_direction_of_saved_tokens_takes_new_results(tmp_path):

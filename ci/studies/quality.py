@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The quality of the source and of the judging, as a suite: what the scorecard's group `quality` reads.
 
-    swarmperf run --suite 'python3 ci/studies/quality.py' --launches 6
+    swarmperf run --suite 'python3 ci/studies/quality.py' --processes 6
 
 quality/documented: of the classes, functions, enumerations and constants that headers of kernels/, workloads/ and
 harness/bench/bench.h offer (members that are functions too; not what only one pass of the kernels sees), the share that a comment stands above, one for a group

@@ -22,7 +22,7 @@ import study
 NAMES = "BM_count", "BM_math", "BM_sort", "BM_tree", "BM_cache", "BM_branches"
 PATTERN = f"^({'|'.join(NAMES)})$"
 SECONDS, REPETITIONS, TOLERANCE, PLAIN_PAIRS = 36, 9, 0.05, 31
-METHODS = {"sharing a core": "twin", "taking turns": "alternate", "compare.py": ""}
+METHODS = {"sharing a core": "shared", "taking turns": "alternate", "compare.py": ""}
 # One process's chain fits into the second-level cache, but two don't.
 MORE_SOURCE = """
 #include <unistd.h>

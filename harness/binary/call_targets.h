@@ -22,10 +22,9 @@ class CallTargets {
   std::string by_slot(std::uint64_t address) const;
 
   std::string bytes_;
+  bool is_arm64_ = false;
   std::vector<ElfSegment> segments_;
   std::map<std::uint64_t, std::string> slots_;  // symbol names, by the address of their GOT slot
 };
 
 }  // namespace harness
-
-#include "compat/names/call_targets.h"

@@ -22,62 +22,44 @@ constexpr std::uint32_t no_part = UINT32_MAX;
 // A parsed view of one ELF object file.
 class ObjectFile {
  public:
-  explicit ObjectFile(std::string_view bytes) : file_(bytes) {
-    const auto header = file_.head();
-    if (!header || header->e_type != ET_REL) return;
-    sections_ = file_.table<Elf64_Shdr>(header->e_shoff, header->e_shnum);
-    if (header->e_shstrndx >= sections_.size()) {
-      sections_.clear();
-      return;
-    }
-    section_names_ = sections_[header->e_shstrndx].sh_offset;
-    relocations_.resize(sections_.size());
-    for (const Elf64_Shdr& section : sections_) {
-      if (section.sh_type == SHT_SYMTAB && section.sh_link < sections_.size()) {
-        symbols_ = file_.table<Elf64_Sym>(section.sh_offset, section.sh_size / sizeof(Elf64_Sym));
-        symbol_names_ = sections_[section.sh_link].sh_offset;
-      } else if (section.sh_type == SHT_RELA && section.sh_info < sections_.size()) {
-        auto found = file_.table<Elf64_Rela>(section.sh_offset, section.sh_size / sizeof(Elf64_Rela));
-        std::sort(found.begin(), found.end(), [](const auto& a, const auto& b) { return a.r_offset < b.r_offset; });
-        relocations_[section.sh_info] = std::move(found);
-      }
+  explicit ObjectFile(std::string_view bytes) : file_(bytes), symbols_(file_.symbols(SHT_SYMTAB)) {
+    const std::vector<ElfSection>& all = file_.sections();
+    relocations_.resize(all.size());
+    for (const ElfSection& section : all) {
+      if (section.sh_type != SHT_RELA || section.sh_info >= all.size()) continue;
+      relocations_[section.sh_info] = file_.relocations(section);
+      std::ranges::sort(relocations_[section.sh_info], {}, &Elf64_Rela::r_offset);
     }
   }
 
-  const std::vector<Elf64_Shdr>& sections() const { return sections_; }
-  const std::vector<Elf64_Sym>& symbols() const { return symbols_; }
+  bool has_machine_code() const { return !file_.sections().empty() && file_.head()->e_type == ET_REL; }
+  const std::vector<ElfSection>& sections() const { return file_.sections(); }
+  const std::vector<ElfSymbol>& symbols() const { return symbols_; }
   const std::vector<Elf64_Rela>& relocations(std::size_t section) const { return relocations_[section]; }
-  std::string name(const Elf64_Shdr& section) const { return file_.text(section_names_ + section.sh_name); }
-  std::string name(const Elf64_Sym& symbol) const { return file_.text(symbol_names_ + symbol.st_name); }
-  std::string_view data(const Elf64_Shdr& section) const {
-    return section.sh_type == SHT_NOBITS ? std::string_view() : file_.part(section.sh_offset, section.sh_size);
-  }
-  const Elf64_Sym* symbol_of(const Elf64_Rela& relocation) const {
+  const ElfSymbol* symbol_of(const Elf64_Rela& relocation) const {
     const std::uint64_t index = ELF64_R_SYM(relocation.r_info);
     return index < symbols_.size() ? &symbols_[index] : nullptr;
   }
 
  private:
-  ElfBytes file_;
-  std::vector<Elf64_Shdr> sections_;
-  std::vector<Elf64_Sym> symbols_;
+  ElfFile file_;
+  std::vector<ElfSymbol> symbols_;
   std::vector<std::vector<Elf64_Rela>> relocations_;
-  std::uint64_t section_names_ = 0, symbol_names_ = 0;
 };
 
-bool is_local(const Elf64_Sym& symbol) { return ELF64_ST_BIND(symbol.st_info) == STB_LOCAL; }
+bool is_local(const ElfSymbol& symbol) { return ELF64_ST_BIND(symbol.st_info) == STB_LOCAL; }
 // Whether this is an absolute symbol: a named number defined in assembly.
-bool is_constant(const Elf64_Sym& symbol) {
+bool is_constant(const ElfSymbol& symbol) {
   const int type = ELF64_ST_TYPE(symbol.st_info);
   return symbol.st_shndx == SHN_ABS && type != STT_FILE && type != STT_SECTION;
 }
-bool is_defined(const Elf64_Sym& symbol) { return symbol.st_shndx != SHN_UNDEF && symbol.st_shndx < SHN_LORESERVE; }
+bool is_defined(const ElfSymbol& symbol) { return symbol.st_shndx != SHN_UNDEF && symbol.st_shndx < SHN_LORESERVE; }
 
 // Returns the constant at an offset in a mergeable section. The linker may move it, so only its value matters. On
 // x86-64, the offset is relative to the end of the instruction, and an immediate operand skews it, as in "cmppd $1,
 // .LC0(%rip)". If the offset points between two constants, both are returned.
-std::string_view constant_at(const ObjectFile& object, const Elf64_Shdr& section, std::int64_t offset) {
-  const std::string_view data = object.data(section);
+std::string_view constant_at(const ElfSection& section, std::int64_t offset) {
+  const std::string_view data = section.bytes;
   const std::uint64_t size = std::max<std::uint64_t>(section.sh_entsize, 1);
   std::uint64_t begin = std::uint64_t(std::max<std::int64_t>(offset, 0)) / size * size;
   if (begin >= data.size()) return {};
@@ -92,11 +74,11 @@ std::string_view constant_at(const ObjectFile& object, const Elf64_Shdr& section
 
 // Rust refers to a string by address and length. Returns the string if it's the path of a Rust source, or else "".
 std::string_view rust_source_at(const ObjectFile& object, std::size_t section, const Elf64_Rela& relocation) {
-  const Elf64_Sym* symbol = object.symbol_of(relocation);
+  const ElfSymbol* symbol = object.symbol_of(relocation);
   const auto length =
-      ElfBytes(object.data(object.sections()[section])).at<std::uint64_t>(relocation.r_offset + sizeof(std::uint64_t));
+      value_at<std::uint64_t>(object.sections()[section].bytes, relocation.r_offset + sizeof(std::uint64_t));
   if (symbol == nullptr || !is_defined(*symbol) || symbol->st_shndx >= object.sections().size() || !length) return {};
-  const std::string_view target = object.data(object.sections()[symbol->st_shndx]);
+  const std::string_view target = object.sections()[symbol->st_shndx].bytes;
   const std::uint64_t begin = symbol->st_value + std::uint64_t(relocation.r_addend);
   const std::string_view text = target.substr(std::min<std::uint64_t>(begin, target.size()), *length);
   return text.size() == *length && text.ends_with(rust_ending) ? text : std::string_view();
@@ -106,7 +88,7 @@ std::string_view rust_source_at(const ObjectFile& object, std::size_t section, c
 std::string relocation_problem(const ObjectFile& object, const InstructionSet& instructions) {
   constexpr std::uint32_t compact_relocations = 0x40000014;  // LLVM's SHT_CREL
   for (std::size_t at = 0; at < object.sections().size(); ++at) {
-    const Elf64_Shdr& section = object.sections()[at];
+    const ElfSection& section = object.sections()[at];
     if (section.sh_type == SHT_REL || section.sh_type == compact_relocations)
       return "has relocations in a format that swarmperf can't read";
     if ((section.sh_flags & SHF_ALLOC) == 0) continue;
@@ -122,10 +104,10 @@ std::string relocation_problem(const ObjectFile& object, const InstructionSet& i
 // Returns the offset in `code` of the instruction that a relocation at `offset` belongs to, if that's a direct call.
 std::optional<std::uint64_t> call_at(std::string_view code, std::uint64_t offset, std::uint16_t machine) {
   if (machine == EM_AARCH64) {
-    const bool is_bl = ElfBytes(code).at<std::uint32_t>(offset).value_or(0) >> 26 == 0x25;
+    const bool is_bl = value_at<std::uint32_t>(code, offset).value_or(0) >> 26 == 0x25;
     return is_bl ? std::optional(offset) : std::nullopt;
   }
-  return ElfBytes(code).at<std::uint8_t>(offset - 1) == 0xe8 ? std::optional(offset - 1) : std::nullopt;
+  return value_at<std::uint8_t>(code, offset - 1) == 0xe8 ? std::optional(offset - 1) : std::nullopt;
 }
 
 // The exception table of one function. The records in .eh_frame map functions to ranges of these tables.
@@ -137,17 +119,17 @@ std::multimap<std::size_t, ExceptionTableRange> exception_tables_of(const Object
   std::multimap<std::size_t, ExceptionTableRange> ranges;
   std::map<std::size_t, std::set<std::uint64_t>> table_starts;  // by table
   for (std::size_t at = 0; at < object.sections().size(); ++at) {
-    if (object.name(object.sections()[at]) != ".eh_frame") continue;
-    const std::string_view frames = object.data(object.sections()[at]);
+    if (object.sections()[at].name != ".eh_frame") continue;
+    const std::string_view frames = object.sections()[at].bytes;
     const std::vector<Elf64_Rela>& relocations = object.relocations(at);
     std::size_t next = 0;
     for (std::size_t record = 0; record + 4 <= frames.size();) {
-      const std::uint32_t size = *ElfBytes(frames).at<std::uint32_t>(record);
+      const std::uint32_t size = *value_at<std::uint32_t>(frames, record);
       if (size == 0 || size == UINT32_MAX) break;
       const std::size_t end = record + 4 + size;
       std::optional<std::size_t> function;
       for (; next < relocations.size() && relocations[next].r_offset < end; ++next) {
-        const Elf64_Sym* symbol = object.symbol_of(relocations[next]);
+        const ElfSymbol* symbol = object.symbol_of(relocations[next]);
         if (symbol == nullptr || !is_defined(*symbol) || symbol->st_shndx >= object.sections().size()) continue;
         const bool is_code = (object.sections()[symbol->st_shndx].sh_flags & SHF_EXECINSTR) != 0;
         if (is_code && !function) {
@@ -221,14 +203,14 @@ std::string CodeGraph::add(const std::string& name, std::string_view bytes) {
 std::string CodeGraph::add_object(std::string_view bytes) {
   if (bytes.starts_with(wasm_start)) return add_module(bytes);
   const ObjectFile object(bytes);
-  if (object.sections().empty()) return "holds no machine code (link-time optimisation?)";
+  if (!object.has_machine_code()) return "holds no machine code (link-time optimisation?)";
   const InstructionSet* const instructions = instruction_set_of(bytes);
   if (instructions == nullptr) return "holds code for a processor other than x86-64 and arm64";
   if (std::string problem = relocation_problem(object, *instructions); !problem.empty()) return problem;
   std::vector<std::uint32_t> part_of(object.sections().size(), no_part);
   for (std::size_t at = 0; at < object.sections().size(); ++at) {
-    const Elf64_Shdr& section = object.sections()[at];
-    const std::string name = object.name(section);
+    const ElfSection& section = object.sections()[at];
+    const std::string name(section.name);
     if (name.starts_with(".gnu.lto_")) return "was made for link-time optimisation";
     const bool is_metadata = name == ".eh_frame" || name.starts_with(".gcc_except_table") || name.starts_with(".note");
     if ((section.sh_flags & SHF_ALLOC) == 0 || is_metadata) continue;
@@ -241,18 +223,18 @@ std::string CodeGraph::add_object(std::string_view bytes) {
     parts_.push_back(std::move(part));
   }
   std::map<std::uint32_t, std::set<std::uint64_t>> symbol_offsets;  // the distinct symbol offsets in each part
-  for (const Elf64_Sym& symbol : object.symbols()) {
+  for (const ElfSymbol& symbol : object.symbols()) {
     if (is_constant(symbol) && !is_local(symbol)) {
       Hasher hasher;
       hasher.add(symbol.st_value);
-      const std::string name = object.name(symbol);
+      const std::string name(symbol.name);
       defined_[name].push_back({std::uint32_t(parts_.size()), symbol.st_value});
       parts_.push_back({.own = hasher.hash(), .name = name});
     }
     if (!is_defined(symbol) || symbol.st_shndx >= part_of.size() || part_of[symbol.st_shndx] == no_part) continue;
     const int type = ELF64_ST_TYPE(symbol.st_info);
     if (type == STT_SECTION || type == STT_FILE) continue;
-    const std::string name = object.name(symbol);
+    const std::string name(symbol.name);
     if (is_local(symbol) && is_mapping_symbol(name)) continue;
     CodePart& part = parts_[part_of[symbol.st_shndx]];
     if (part.name.empty() || !is_local(symbol)) part.name = name;
@@ -265,23 +247,23 @@ std::string CodeGraph::add_object(std::string_view bytes) {
   }
   // Returns the constant that a relocation points to, if the target section is mergeable.
   const auto constant_of = [&](const Elf64_Rela& relocation, std::size_t from) -> std::optional<std::string_view> {
-    const Elf64_Sym* symbol = object.symbol_of(relocation);
+    const ElfSymbol* symbol = object.symbol_of(relocation);
     if (symbol == nullptr || !is_defined(*symbol) || symbol->st_shndx >= part_of.size()) return std::nullopt;
-    const Elf64_Shdr& target = object.sections()[symbol->st_shndx];
+    const ElfSection& target = object.sections()[symbol->st_shndx];
     if ((target.sh_flags & SHF_MERGE) == 0) return std::nullopt;
     const bool is_section = ELF64_ST_TYPE(symbol->st_info) == STT_SECTION;
     const RelocationKind kind = instructions->kind_of(ELF64_R_TYPE(relocation.r_info));
     const bool is_after_field = kind == RelocationKind::after_field;
     // Offsets in data are relative to the start of a table, which is unknown, so any constant may be the target.
     const bool is_code = (object.sections()[from].sh_flags & SHF_EXECINSTR) != 0;
-    if (is_section && (kind == RelocationKind::difference || (is_after_field && !is_code))) return object.data(target);
+    if (is_section && (kind == RelocationKind::difference || (is_after_field && !is_code))) return target.bytes;
     const std::int64_t offset =
         is_section ? relocation.r_addend + (is_after_field ? 4 : 0) : std::int64_t(symbol->st_value);
-    return constant_at(object, target, offset);
+    return constant_at(target, offset);
   };
   // Returns the bytes of a section, with line numbers replaced by hashes of their source lines.
   const auto normalised_bytes = [&](std::size_t at, std::uint64_t begin, std::uint64_t end) {
-    const std::string_view whole = object.data(object.sections()[at]);
+    const std::string_view whole = object.sections()[at].bytes;
     // In a corrupt file, the range may begin outside of its section.
     const std::string_view part = whole.substr(std::min<std::uint64_t>(begin, whole.size()), end - begin);
     const bool is_code = (object.sections()[at].sh_flags & SHF_EXECINSTR) != 0;
@@ -289,9 +271,9 @@ std::string CodeGraph::add_object(std::string_view bytes) {
     std::vector<std::uint64_t> calls;
     for (const Elf64_Rela& relocation : object.relocations(at)) {
       if (relocation.r_offset < begin || relocation.r_offset >= end) continue;
-      if (const Elf64_Sym* callee = object.symbol_of(relocation); is_code && !paths.empty() && callee != nullptr) {
+      if (const ElfSymbol* callee = object.symbol_of(relocation); is_code && !paths.empty() && callee != nullptr) {
         const auto call = call_at(part, relocation.r_offset - begin, instructions->machine);
-        if (call && takes_line_number(object.name(*callee))) calls.push_back(*call);
+        if (call && takes_line_number(std::string(callee->name))) calls.push_back(*call);
       }
       const auto constant = constant_of(relocation, at);
       const std::string_view path = constant && is_source_path(*constant) ? *constant
@@ -306,7 +288,7 @@ std::string CodeGraph::add_object(std::string_view bytes) {
   // Hashes the bytes from `begin` to `end` of a section, and adds their relocation targets to a part.
   const auto hash_range = [&](Hasher& hasher, std::uint32_t part_index, std::size_t at, std::uint64_t begin,
                               std::uint64_t end) {
-    const Elf64_Shdr& section = object.sections()[at];
+    const ElfSection& section = object.sections()[at];
     if (section.sh_type == SHT_NOBITS) hasher.add(section.sh_size);
     hasher.add(normalised_bytes(at, begin, end));
     const std::vector<Elf64_Rela>& all = object.relocations(at);
@@ -317,7 +299,7 @@ std::string CodeGraph::add_object(std::string_view bytes) {
       const std::uint32_t type = ELF64_R_TYPE(relocation.r_info);
       hasher.add(relocation.r_offset - begin);
       hasher.add(std::uint64_t(type));
-      const Elf64_Sym* symbol = object.symbol_of(relocation);
+      const ElfSymbol* symbol = object.symbol_of(relocation);
       if (symbol == nullptr) continue;
       if (is_constant(*symbol)) hasher.add(symbol->st_value);
       const bool is_defined_here = is_defined(*symbol) && symbol->st_shndx < part_of.size();
@@ -330,7 +312,7 @@ std::string CodeGraph::add_object(std::string_view bytes) {
         if (part_of[symbol->st_shndx] != no_part) parts_[part_index].targets.push_back(part_of[symbol->st_shndx]);
       } else {
         hasher.add(std::uint64_t(relocation.r_addend));
-        wanted_.emplace_back(part_index, object.name(*symbol));
+        wanted_.emplace_back(part_index, std::string(symbol->name));
       }
     }
   };

@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <map>
 #include <memory>
 #include <sstream>
 #include <utility>
@@ -17,18 +16,12 @@ namespace harness {
 namespace {
 
 using namespace std::string_view_literals;
-using SectionsByName = std::map<std::string, Elf64_Shdr>;
 
 constexpr const char *unoptimised_build = "without optimisation", *coverage_build = "for coverage",
                      *race_build = "with the race detector";
 
 bool has_text(std::string_view bytes, std::string_view text) {
   return memmem(bytes.data(), bytes.size(), text.data(), text.size()) != nullptr;
-}
-
-std::string_view section_bytes(const ElfBytes& elf, const SectionsByName& sections, const std::string& name) {
-  const auto found = sections.find(name);
-  return found == sections.end() ? ""sv : elf.part(found->second.sh_offset, found->second.sh_size);
 }
 
 // Rust's `for` calls a function that only returns its argument, which any optimisation removes. Rust has two ways to
@@ -39,21 +32,18 @@ bool is_rust_identity_function(std::string_view name) {
           has_text(name, "12IntoIterator9into_iter"));
 }
 
-std::string debug_build_by_symbols(const ElfBytes& elf, const SectionsByName& sections) {
+std::string debug_build_by_symbols(const ElfFile& elf) {
   constexpr std::pair<std::string_view, const char*> runtimes[] = {
       {"__asan_init", "with AddressSanitizer"}, {"__hwasan_init", "with AddressSanitizer"},
       {"__tsan_init", "with ThreadSanitizer"},  {"__msan_init", "with MemorySanitizer"},
       {"__gcov_init", coverage_build},          {"__ubsan_handle_", "with UndefinedBehaviorSanitizer"}};
   std::size_t first = std::size(runtimes);  // The other sanitizers' libraries contain the last one.
   bool is_unoptimised_rust = false;
-  for (const auto& [table, names] : {std::pair(".dynsym", ".dynstr"), {".symtab", ".strtab"}}) {
-    const ElfBytes symbols(section_bytes(elf, sections, table));
-    const std::string_view texts = section_bytes(elf, sections, names);
-    for (std::size_t at = 0; const auto symbol = symbols.at<Elf64_Sym>(at); at += sizeof(Elf64_Sym)) {
+  for (const Elf64_Word table : {SHT_DYNSYM, SHT_SYMTAB}) {
+    for (const ElfSymbol& symbol : elf.symbols(table)) {
       // Libraries refer to a sanitizer weakly, in case the program has one.
-      const bool is_optional = symbol->st_shndx == SHN_UNDEF && ELF64_ST_BIND(symbol->st_info) == STB_WEAK;
-      if (is_optional || symbol->st_name >= texts.size()) continue;
-      const std::string_view name = texts.substr(symbol->st_name, texts.find('\0', symbol->st_name) - symbol->st_name);
+      if (symbol.st_shndx == SHN_UNDEF && ELF64_ST_BIND(symbol.st_info) == STB_WEAK) continue;
+      const std::string_view name = symbol.name;
       for (std::size_t i = 0; i < first; ++i) {
         if (name.starts_with(runtimes[i].first)) first = i;
       }
@@ -133,26 +123,20 @@ bool stores_most_arguments(std::string_view code, std::uint32_t functions) {
 std::string debug_build_of_elf(Elf* file) {
   std::size_t size = 0;
   const char* const start = elf_rawfile(file, &size);
-  const ElfBytes elf(std::string_view(start, start == nullptr ? 0 : size));
-  const auto head = elf.head();
-  if (!head) return "";
-  const auto headers = elf.table<Elf64_Shdr>(head->e_shoff, head->e_shnum);
-  if (head->e_shstrndx >= headers.size()) return "";
-  SectionsByName sections;
-  for (const Elf64_Shdr& header : headers)
-    sections[elf.text(headers[head->e_shstrndx].sh_offset + header.sh_name)] = header;
-  const auto bytes = [&](const char* name) { return section_bytes(elf, sections, name); };
+  const ElfFile elf(std::string_view(start, start == nullptr ? 0 : size));
+  if (!elf.head()) return "";
+  const auto bytes = [&](const char* name) { return elf.section(name) == nullptr ? ""sv : elf.section(name)->bytes; };
 
   if (has_text(bytes(".go.buildinfo"), "\t-race=true")) return race_build;
-  if (has_text(bytes(".go.buildinfo"), "\t-cover=true") || sections.contains("__llvm_prf_cnts") ||
+  if (has_text(bytes(".go.buildinfo"), "\t-cover=true") || elf.section("__llvm_prf_cnts") != nullptr ||
       names_gcov_files(bytes(".rodata")))
     return coverage_build;
-  if (std::string how = debug_build_by_symbols(elf, sections); !how.empty()) return how;
+  if (std::string how = debug_build_by_symbols(elf); !how.empty()) return how;
   if (std::string how = debug_build_by_options(file); !how.empty()) return how;
   constexpr std::size_t function_count_offset = 8;  // in the index of the unwinding tables
-  const std::uint32_t functions = ElfBytes(bytes(".eh_frame_hdr")).at<std::uint32_t>(function_count_offset).value_or(0);
+  const std::uint32_t functions = value_at<std::uint32_t>(bytes(".eh_frame_hdr"), function_count_offset).value_or(0);
   // Go's own functions aren't in that index.
-  const bool is_counted = head->e_machine == EM_X86_64 && !sections.contains(".go.buildinfo");
+  const bool is_counted = elf.head()->e_machine == EM_X86_64 && elf.section(".go.buildinfo") == nullptr;
   return is_counted && stores_most_arguments(bytes(".text"), functions) ? unoptimised_build : "";
 }
 

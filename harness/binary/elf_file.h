@@ -1,4 +1,4 @@
-// Bounds-checked access to the bytes of an ELF file, or of a part of one (System V ABI).
+// Reads 64-bit ELF files through libelf.
 #pragma once
 
 #include <elf.h>
@@ -6,12 +6,15 @@
 #include <cstdint>
 #include <cstring>
 #include <filesystem>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "harness/support/whole_file.h"
+
+struct Elf;
 
 namespace harness {
 
@@ -21,59 +24,50 @@ inline std::string bytes_of(const std::string& file) {
   return std::filesystem::is_regular_file(file, ignored) ? whole_file(file).value_or("") : "";
 }
 
+// Reads a number from machine code or data, unless it would end after the bytes.
+template <class T>
+std::optional<T> value_at(std::string_view bytes, std::uint64_t offset) {
+  if (offset > bytes.size() || bytes.size() - offset < sizeof(T)) return std::nullopt;
+  T value;
+  std::memcpy(&value, bytes.data() + offset, sizeof value);
+  return value;
+}
+
 // A range of the file that is mapped into memory at run time.
 struct ElfSegment {
   std::uint64_t offset, size, address;
 };
 
-class ElfBytes {
- public:
-  explicit ElfBytes(std::string_view bytes) : bytes_(bytes) {}
+struct ElfSection : Elf64_Shdr {
+  std::string_view name, bytes;
+};
 
-  template <class T>
-  std::optional<T> at(std::uint64_t offset) const {
-    if (offset > bytes_.size() || bytes_.size() - offset < sizeof(T)) return std::nullopt;
-    T found;
-    std::memcpy(&found, bytes_.data() + offset, sizeof found);
-    return found;
-  }
-  // Returns the NUL-terminated string at this offset.
-  std::string text(std::uint64_t offset) const {
-    if (offset >= bytes_.size()) return "";
-    const char* start = bytes_.data() + offset;
-    return {start, strnlen(start, bytes_.size() - offset)};
-  }
-  std::string_view part(std::uint64_t offset, std::uint64_t size) const {
-    return offset > bytes_.size() ? std::string_view() : bytes_.substr(offset, size);
-  }
-  // Reads a table of `count` entries, stopping at the end of the file.
-  template <class T>
-  std::vector<T> table(std::uint64_t offset, std::uint64_t count) const {
-    std::vector<T> found;
-    for (std::uint64_t i = 0; i < count; ++i) {
-      const auto entry = at<T>(offset + i * sizeof(T));
-      if (!entry) break;
-      found.push_back(*entry);
-    }
-    return found;
-  }
-  // Returns the ELF header, or nothing if this isn't a 64-bit ELF file.
-  std::optional<Elf64_Ehdr> head() const {
-    const auto head = at<Elf64_Ehdr>(0);
-    const bool is_elf =
-        head && std::memcmp(head->e_ident, ELFMAG, SELFMAG) == 0 && head->e_ident[EI_CLASS] == ELFCLASS64;
-    return is_elf ? head : std::nullopt;
-  }
-  std::vector<ElfSegment> segments(const Elf64_Ehdr& head) const {
-    std::vector<ElfSegment> found;
-    for (const Elf64_Phdr& part : table<Elf64_Phdr>(head.e_phoff, head.e_phnum)) {
-      if (part.p_type == PT_LOAD) found.push_back({part.p_offset, part.p_filesz, part.p_vaddr});
-    }
-    return found;
-  }
+struct ElfSymbol : Elf64_Sym {
+  std::string_view name;
+};
+
+// The bytes must outlive it. A file of another kind has no header, and a damaged one has fewer sections or symbols.
+class ElfFile {
+ public:
+  explicit ElfFile(std::string_view bytes);
+
+  const std::optional<Elf64_Ehdr>& head() const { return head_; }
+  const std::vector<ElfSection>& sections() const { return sections_; }  // by their indices
+  const ElfSection* section(std::string_view name) const;                // null if there's none
+  std::vector<ElfSegment> segments() const;
+  std::vector<ElfSymbol> symbols(Elf64_Word table_type) const;  // SHT_SYMTAB or SHT_DYNSYM, in their order
+  std::vector<Elf64_Rela> relocations(const ElfSection& section) const;
+  std::optional<std::string_view> dynamic_text(Elf64_Sxword tag) const;  // such as that of DT_RUNPATH
+  std::string_view build_id() const;
 
  private:
-  std::string_view bytes_;
+  template <class Entry>
+  std::vector<Entry> entries_of(const ElfSection& section) const;
+  std::string_view text_at(std::size_t table, std::size_t offset) const;
+
+  std::shared_ptr<Elf> elf_;
+  std::optional<Elf64_Ehdr> head_;
+  std::vector<ElfSection> sections_;
 };
 
 }  // namespace harness

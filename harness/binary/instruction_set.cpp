@@ -53,7 +53,7 @@ constexpr InstructionSet instruction_sets[] = {
 }  // namespace
 
 const InstructionSet* instruction_set_of(std::string_view elf_file) {
-  const auto head = ElfBytes(elf_file).head();
+  const auto head = ElfFile(elf_file).head();
   for (const InstructionSet& set : instruction_sets) {
     if (head && head->e_machine == set.machine) return &set;
   }

@@ -44,5 +44,3 @@ struct BenchmarkName {
 BenchmarkName parsed_name(const std::string& benchmark);
 
 }  // namespace harness
-
-#include "compat/names/symbol_roles.h"

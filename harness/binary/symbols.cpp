@@ -1,6 +1,7 @@
 #include "harness/binary/symbols.h"
 
 #include <cxxabi.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdlib>
@@ -16,74 +17,40 @@
 namespace harness {
 namespace {
 
-bool is_code(const Elf64_Sym& symbol, const std::vector<Elf64_Shdr>& sections) {
+bool is_code(const Elf64_Sym& symbol, const std::vector<ElfSection>& sections) {
   const int type = ELF64_ST_TYPE(symbol.st_info);
   if (type != STT_FUNC && type != STT_GNU_IFUNC && type != STT_NOTYPE) return false;
   return symbol.st_shndx < sections.size() && (sections[symbol.st_shndx].sh_flags & SHF_EXECINSTR) != 0;
-}
-
-// Returns the build ID as "ab/cdef...", which is how Debian, Fedora, Arch and others name the files of debug packages.
-std::string build_id_of(const ElfBytes& bytes, const Elf64_Ehdr& head) {
-  for (const Elf64_Phdr& part : bytes.table<Elf64_Phdr>(head.e_phoff, head.e_phnum)) {
-    if (part.p_type != PT_NOTE) continue;
-    for (std::uint64_t at = part.p_offset; at < part.p_offset + part.p_filesz;) {
-      const auto note = bytes.at<Elf64_Nhdr>(at);
-      if (!note) break;
-      const auto padded = [](std::uint64_t size) { return (size + 3) / 4 * 4; };
-      const std::uint64_t value = at + sizeof *note + padded(note->n_namesz);
-      if (note->n_type == NT_GNU_BUILD_ID && bytes.text(at + sizeof *note) == "GNU") {
-        std::string id;
-        for (const char c : bytes.part(value, note->n_descsz)) {
-          for (const int digit : {(c >> 4) & 15, c & 15}) id += "0123456789abcdef"[digit];
-          if (id.size() == 2) id += '/';
-        }
-        return id;
-      }
-      at = value + padded(note->n_descsz);
-    }
-  }
-  return "";
 }
 
 }  // namespace
 
 Symbols::Symbols(const std::string& file) {
   const std::string contents = bytes_of(file);
-  const ElfBytes bytes(contents);
-  const auto head = bytes.head();
-  if (!head) return;
-  segments_ = bytes.segments(*head);
-  read_functions(contents);
+  const ElfFile elf(contents);
+  segments_ = elf.segments();
+  read_functions(elf);
 }
 
 Symbols Symbols::of_debug_package(const std::string& file) {
   Symbols found;
   const std::string contents = bytes_of(file);
-  const ElfBytes bytes(contents);
-  const auto head = bytes.head();
-  const std::string id = head ? build_id_of(bytes, *head) : "";
+  const ElfFile elf(contents);
+  std::string id;
+  for (const char byte : elf.build_id()) id += fmt::format("{:02x}", static_cast<unsigned char>(byte));
   if (id.empty()) return found;
-  found.segments_ = bytes.segments(*head);  // The debug file contains no code.
-  found.read_functions(bytes_of("/usr/lib/debug/.build-id/" + id + ".debug"));
+  found.segments_ = elf.segments();  // The debug file contains no code.
+  // Debian, Fedora, Arch and others name the files of debug packages this way.
+  found.read_functions(ElfFile(bytes_of("/usr/lib/debug/.build-id/" + id.insert(2, "/") + ".debug")));
   return found;
 }
 
-void Symbols::read_functions(const std::string& file) {
-  const ElfBytes bytes(file);
-  const auto head = bytes.head();
-  if (!head) return;
-  const auto sections = bytes.table<Elf64_Shdr>(head->e_shoff, head->e_shnum);
-  for (const Elf64_Word kind : {Elf64_Word(SHT_SYMTAB), Elf64_Word(SHT_DYNSYM)}) {
-    for (const Elf64_Shdr& section : sections) {
-      if (section.sh_type != kind || section.sh_link >= sections.size()) continue;
-      const std::uint64_t names = sections[section.sh_link].sh_offset;
-      for (const Elf64_Sym& symbol : bytes.table<Elf64_Sym>(section.sh_offset, section.sh_size / sizeof(Elf64_Sym))) {
-        if (!is_code(symbol, sections)) continue;
-        std::string name = bytes.text(names + symbol.st_name);
-        const Elf64_Shdr& code = sections[symbol.st_shndx];
-        if (!is_mapping_symbol(name))
-          functions_.push_back({symbol.st_value, symbol.st_size, code.sh_addr + code.sh_size, std::move(name)});
-      }
+void Symbols::read_functions(const ElfFile& elf) {
+  for (const Elf64_Word table : {SHT_SYMTAB, SHT_DYNSYM}) {
+    for (const ElfSymbol& symbol : elf.symbols(table)) {
+      if (!is_code(symbol, elf.sections()) || is_mapping_symbol(symbol.name)) continue;
+      const ElfSection& code = elf.sections()[symbol.st_shndx];
+      functions_.push_back({symbol.st_value, symbol.st_size, code.sh_addr + code.sh_size, std::string(symbol.name)});
     }
     if (!functions_.empty()) break;
   }

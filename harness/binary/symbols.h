@@ -36,7 +36,7 @@ class Symbols {
     std::string name;
   };
   Symbols() = default;
-  void read_functions(const std::string& file);
+  void read_functions(const ElfFile& elf);
 
   std::vector<Function> functions_;  // sorted by start
   std::vector<ElfSegment> segments_;

@@ -302,7 +302,7 @@ VERB("accept", "Accept a slowdown that is intended", [](App app) {
   app.add_flag("--removed", options->is_removal, "accept that they are removed, instead of slower");
   app.add_option("--until", options->until,
                  "last day on which it is accepted, such as 2027-03-31 (default: in 90 days)");
-  app.add_option("--lanes", options->lanes, "only on this platform, such as native/* (default: all)").repeatable();
+  app.add_option("--platforms", options->lanes, "only on this platform, such as native/* (default: all)").repeatable();
   options->common.add_store(app);
   app.add_flag("--json", options->common.json, "print the new entries as JSON");
   return [options] { return accept(*options); };

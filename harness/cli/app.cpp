@@ -12,15 +12,12 @@ Option Option::list() const { return Option(option_->delimiter(',')).repeatable(
 Option Option::within(int least, int most) const { return Option(option_->check(CLI::Range(least, most))); }
 Option Option::within(double least, double most) const { return Option(option_->check(CLI::Range(least, most))); }
 Option Option::one_of(const std::vector<std::string>& words) const {
-  // `twin` is the older name of the pairing `shared`. It still works, but isn't offered.
-  if (option_->check_lname("pairing"))
-    option_->transform([](const std::string& word) { return word == "twin" ? "shared" : word; });
   return Option(option_->check(CLI::IsMember(words)));
 }
 
 template <class Value>
 Option App::add_option(const std::string& names, Value& value, const std::string& help) const {
-  return Option(app_->add_option(with_current_name(names), value, help));
+  return Option(app_->add_option(names, value, help));
 }
 template Option App::add_option(const std::string&, std::string&, const std::string&) const;
 template Option App::add_option(const std::string&, std::vector<std::string>&, const std::string&) const;

@@ -49,8 +49,4 @@ class App {
   CLI::App* app_;
 };
 
-// Puts an option's current name before its older one, if it was renamed in all commands. Both work, but help and
-// completion only list the first.
-std::string with_current_name(const std::string& names);
-
 }  // namespace cli

@@ -162,7 +162,7 @@ VERB("backfill", "Measure earlier commits", [](App app) {
       .required();
   app.add_option("--points", options->request.points, "measure only this many commits, evenly spaced (default: all)")
       .within(2, 1000000);
-  app.add_option("--launches", options->request.launches,
+  app.add_option("--processes", options->request.launches,
                  "number of processes per benchmark (default: 6, or as many as --budget allows)")
       .within(1, 1000);
   app.add_option("--metrics", options->metrics,

@@ -124,7 +124,7 @@ VERB("bisect", "Find the commit that made it slower", [](App app) {
       .list();
   app.add_flag("--resume", options->request.resume,
                "continue an interrupted bisect; steps that are stored are not measured again");
-  app.add_option("--lanes", options->common.lanes,
+  app.add_option("--platforms", options->common.lanes,
                  "platform to run on, such as native/avx2 (default: the fastest that this machine supports)")
       .list();
   options->common.add_measuring(app);

@@ -227,7 +227,7 @@ Exit verdict(const Looked& c) {
   return measured ? Exit::ok : Exit::no_verdict;
 }
 
-VERB("targets target budget", "Compare results with your targets", [](App app) {
+VERB("targets target", "Compare results with your targets", [](App app) {
   auto options = std::make_shared<Options>();
   app.add_option("--file", options->file,
                  "file with the targets (default: baselines/targets.toml next to bench.toml); a target: "

@@ -17,12 +17,6 @@
 
 namespace cli {
 
-std::string with_current_name(const std::string& names) {
-  if (names == "--lanes") return "--platforms," + names;
-  if (names == "--launches") return "--processes," + names;
-  return names;
-}
-
 void Common::add_store(App app) {
   app.add_option(
       "--db", db,
@@ -51,7 +45,7 @@ void Common::add_selection(App app) {
          "only benchmarks that match: part of a name, a glob, re:REGEX or is:NAME; !PATTERN excludes; repeatable")
       .repeatable();
   app.add_option(
-         "--lanes", lanes,
+         "--platforms", lanes,
          "platforms to run on, if a suite has several, such as native/avx2 or 'node/*' for JavaScript and WebAssembly "
          "(default: the fastest of each suite)")
       .list();
@@ -59,8 +53,7 @@ void Common::add_selection(App app) {
 
 void Common::add_measuring(App app) {
   app.add_option("--budget", budget, "time limit for measuring, such as 90s or 5m; builds come on top");
-  // scripts/bench accepts the quoted options of this file, which include the older name "--limit".
-  app.add_option("--timeout,--limit", limit,
+  app.add_option("--timeout", limit,
                  "kill a benchmark process after this long, such as 3m (default: 60s, or as in bench.toml)");
   app.add_option("--seed", seed, "seed for all random choices (default: random; it is stored)");
 }

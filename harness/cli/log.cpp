@@ -27,6 +27,7 @@
 #include "harness/text/json.h"
 #include "harness/text/plural.h"
 #include "harness/text/text.h"
+#include "harness/text/utf8.h"
 
 namespace cli::log_verb {
 namespace {
@@ -51,7 +52,11 @@ std::string date_of(std::int64_t at_ns) {
 // A command says most at its end.
 std::string shortened(const std::string& name) {
   constexpr std::size_t most = 30;
-  return name.size() <= most ? name : "..." + name.substr(name.size() - most + 3);
+  const auto fits = [](std::string_view text, std::size_t columns) { return first_columns(text, columns) == text; };
+  if (fits(name, most)) return name;
+  std::string_view end = name;
+  while (!fits(end, most - 3)) end.remove_prefix(first_character(end).bytes);
+  return "..." + std::string(end);
 }
 
 std::string name_of(const std::optional<Build>& build) { return build ? shortened(build_text(*build)) : ""; }

@@ -46,11 +46,12 @@ VERB("profile", "Find the functions that became slower", [](App app) {
   app.add_option("benchmark", options->request.benchmark, "name of the benchmark, or a part that only one has");
   app.add_option("--suite", options->request.suite,
                  "a suite of bench.toml, or any benchmark command (default: all suites)");
-  app.add_option("--launches", options->request.launches, "number of processes per build (default: 8)").within(1, 1000);
+  app.add_option("--processes", options->request.launches, "number of processes per build (default: 8)")
+      .within(1, 1000);
   app.add_option("--folded", options->folded_path,
                  "write folded stacks to this file, for speedscope and other viewers");
   options->sides.add_sides(app, "none, so only your files are profiled; if --head is given: where this branch started");
-  app.add_option("--lanes", options->sides.common.lanes,
+  app.add_option("--platforms", options->sides.common.lanes,
                  "platform to run on, such as native/avx2 (default: the fastest that this machine supports)")
       .list();
   options->sides.common.add_measuring(app);

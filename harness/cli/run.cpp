@@ -121,7 +121,7 @@ VERB("run", "Measure your last build and store the result", [](App app) {
   app.add_option("--suite", options->request.suite,
                  "a suite of bench.toml, or any benchmark command (default: all suites)");
   options->common.add_kind(app);
-  app.add_option("--launches", options->request.launches,
+  app.add_option("--processes", options->request.launches,
                  "number of processes per benchmark (default: 2 to 6, or as many as --budget allows)")
       .within(1, 1000);
   app.add_option("--metrics", options->metrics,

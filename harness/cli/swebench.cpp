@@ -185,7 +185,7 @@ VERB("swebench", "Run SWE-bench tests on patches", [](App app) {
       .add_option("--tests", options->place.test_command,
                   "command that runs the tests in a checkout, such as 'pytest -rA'")
       .required();
-  evaluate_app.add_option("--timeout,--limit", options->common.limit,
+  evaluate_app.add_option("--timeout", options->common.limit,
                           "time limit for the tests of one instance (default: 30m)");
   evaluate_app.add_option("-o,--output", options->output, "report file to write").required();
   const App compare_app = app.add_part("compare", "compare two reports: which one resolves more issues");

@@ -83,7 +83,7 @@ SeriesByName read_series(const std::vector<std::string>& files) {
   for (const std::string& file : files) {
     json document;
     try {
-      document = parse_json(without_bare_numbers(read_input_file(file)));  // Python writes NaN and Infinity
+      document = parse_json(without_bare_numbers(read_input_file(file).text));  // Python writes NaN and Infinity
     } catch (const BadFormat& error) {
       refuse(file, error.what());
     }
@@ -323,7 +323,7 @@ void print_json(const trend::ScanResult& looked, const std::vector<ResultsByMach
 // What is of the store says nothing about files.
 void refuse_with_input(const App& app) {
   for (const char* option :
-       {"--filter", "--lanes", "--reference", "--impl", "--tolerance", "--all-metrics", "--db", "--branch"}) {
+       {"--filter", "--platforms", "--reference", "--impl", "--tolerance", "--all-metrics", "--db", "--branch"}) {
     if (app.is_given(option))
       throw Error(Exit::usage, fmt::format("--input always reads all series of the files; leave out {}", option));
   }

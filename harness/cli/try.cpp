@@ -7,8 +7,10 @@
 #include "harness/cli/shared_store.h"
 #include "harness/cli/try_text.h"
 #include "harness/cli/verb.h"
+#include "harness/compare/comparison.h"
 #include "harness/engine.h"
 #include "harness/git/git.h"
+#include "harness/pairing/shuffled_launcher.h"
 #include "harness/process/machine/machine.h"
 #include "harness/support/input_limits.h"
 #include "harness/text/gain_text.h"
@@ -108,10 +110,12 @@ Exit try_verb(const TryOptions& options) {
   const bool is_shared_journal = path == referee::shared_folder(project) + "/swarmperf.db";
   referee::LoopRepository versions(project, is_shared_journal ? project + "/swarmperf.db" : path);
   Progress progress(options.common.quiet);
-  Engine engine(*store, progress);
+  ShuffledLauncher launcher;
+  Engine engine(*store, progress, launcher);
+  Tools tools{*store, launcher, progress};
   referee::Referee referee(
       [&](const Request& request, const StoppingRule* rule) {
-        return rule == nullptr ? engine.compare(request) : engine.compare(request, *rule);
+        return rule == nullptr ? engine.compare(request) : build_and_compare(request, tools, {.rule = rule});
       },
       versions, *journal, progress);
   if (options.total) {

@@ -53,5 +53,3 @@ ComparisonResult compare(const Request& request, const VersionPair& sides, Tools
                          const ComparisonOptions& options = {});
 
 }  // namespace harness
-
-#include "compat/names/comparison.h"

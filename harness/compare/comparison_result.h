@@ -27,5 +27,3 @@ struct ComparisonResult {
 };
 
 }  // namespace harness
-
-#include "compat/names/comparison_result.h"

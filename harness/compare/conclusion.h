@@ -58,5 +58,3 @@ void add_release_error(const std::string& release, const Error& error, Compariso
 void store_failed_gate(Store& store, const NewSession& gate, const Error& error, const Policy& policy = {});
 
 }  // namespace harness
-
-#include "compat/names/conclusion.h"

@@ -63,7 +63,6 @@ void accept_earlier_slowdowns(std::span<Verdict> verdicts, const Request& reques
   for (Verdict& v : verdicts) {
     if (!is_slower(v) || attribute(v, result) != Attribution::earlier_commits) continue;
     v.accepted = {.owner = "swarmperf", .reason = "it came with the commits before this change"};
-    v.acknowledged = v.accepted.text();
     v.note = v.accepted.reason + (v.note.empty() ? "" : "; " + v.note);
   }
   if (std::ranges::any_of(verdicts, is_slower) && edits_broken_lines(request, tools)) {

@@ -27,5 +27,3 @@ void update_regressions(Store& store, const Session& session, std::span<const Ve
 double level_before(Store& store, History& history, const Regression& regression, const Series& series);
 
 }  // namespace harness
-
-#include "compat/names/regression_tracker.h"

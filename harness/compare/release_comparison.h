@@ -18,10 +18,4 @@ struct Release {
 // release to compare with; the latter is noted in the findings of `sides`. Throws Error(usage) for an unknown ref.
 std::optional<Release> release_of(const Request& request, VersionPair& sides, Tools& tools);
 
-// These add the release to a result of compare(). build_and_compare() doesn't need them.
-void compare_with_release(const Release& release, Tools& tools, ComparisonResult& result);
-void measure_shard_against_release(const Release& release, const Shard& shard, Tools& tools, ComparisonResult& result);
-
 }  // namespace harness
-
-#include "compat/names/release_comparison.h"

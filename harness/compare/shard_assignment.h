@@ -20,11 +20,5 @@ Shard parse_shard(const std::string& text);
 // Removes the tasks of other shards, and returns them. They're dealt out in the order of their names, because machines
 // may know different durations.
 std::vector<Task> remove_other_shards(std::vector<Task>& tasks, const Shard& shard);
-// This form is for programs that were written for an earlier version.
-inline std::vector<Task> remove_other_shards(std::vector<Task>& tasks, const Shard& shard, Store&, const Build&) {
-  return remove_other_shards(tasks, shard);
-}
 
 }  // namespace harness
-
-#include "compat/names/shard_assignment.h"

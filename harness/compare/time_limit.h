@@ -45,10 +45,6 @@ class TimeLimit {
   // that follow.
   TimeForPairs for_pairs(double first_look_s, double confirmations_s, double plain_pairs_s = 0) const;
 
-  // The earlier names.
-  static double for_entering_s(std::optional<double> set_s) { return for_impact_trials_s(set_s); }
-  double for_trials_s() const { return for_calibration_s(); }
-
  private:
   const std::optional<double> set_s_;
   const Launcher& launcher_;

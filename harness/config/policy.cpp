@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <fnmatch.h>
 
 #include <algorithm>
 
@@ -28,24 +29,12 @@ std::optional<std::string> through(const std::string& from, const std::string& t
 
 bool glob_matches(const std::string& pattern, const std::string& name) {
   if (pattern.empty()) return true;
-  const std::string glob = to_nfc(pattern), text = to_nfc(name);
-  // The last star takes one character more whenever what follows it does not fit: never worse than quadratic.
-  std::size_t p = 0, n = 0, star = std::string::npos, taken = 0;
-  while (n < text.size()) {
-    if (p < glob.size() && glob[p] == '*') {
-      star = p++;
-      taken = n;
-    } else if (p < glob.size() && (glob[p] == '?' || glob[p] == text[n])) {
-      ++p, ++n;
-    } else if (star != std::string::npos) {
-      p = star + 1;
-      n = ++taken;
-    } else {
-      return false;
-    }
+  std::string glob;
+  for (const char c : to_nfc(pattern)) {
+    if (c == '[' || c == '\\') glob += '\\';  // Names such as test_parse[64] have brackets.
+    glob += c;
   }
-  while (p < glob.size() && glob[p] == '*') ++p;
-  return p == glob.size();
+  return fnmatch(glob.c_str(), to_nfc(name).c_str(), 0) == 0;
 }
 
 bool name_matches(const std::string& text, bool is_exact, const std::string& name) {

@@ -42,5 +42,3 @@ void add_programs(const std::vector<Program>& programs, Search& search, Recipe& 
 void add_programs_here(Search& search, Recipe& recipe);
 
 }  // namespace setup
-
-#include "compat/names/benchmark_programs.h"

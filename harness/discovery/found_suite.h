@@ -65,5 +65,3 @@ void make_names_unique(std::vector<FoundSuite>& suites, const std::vector<FoundS
                        const std::string& folder);
 
 }  // namespace setup
-
-#include "compat/names/found_suite.h"

@@ -17,10 +17,6 @@ std::vector<std::string> project_files();
 // git, the list is empty.
 std::vector<std::string> unknown_to_git();
 
-// Declared only to keep older programs compiling, and never defined (see compat/data_files.h).
-std::vector<std::string> data_read_by(const FoundSuite& suite, const std::vector<std::string>& files,
-                                      const std::vector<std::string>& arguments = {});
-
 // Returns "a/b" for "a/b/c.go", and "." for a file in the current folder.
 std::string folder_of(const std::string& file);
 

@@ -33,5 +33,3 @@ std::string run_and_get_error(const std::vector<std::string>& commands);
 bool is_installed(const std::string& program);
 
 }  // namespace setup
-
-#include "compat/names/trial_build.h"

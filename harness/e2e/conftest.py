@@ -208,3 +208,8 @@ def theirs(project):
 @pytest.fixture(scope="session")
 def stranger():
     return ROOT / "build/release/stranger"
+
+
+def why_skipped(row):
+    """Returns "unchanged code" or None. A short budget may leave a benchmark unmeasured, too, but it was meant to be measured."""
+    return "unchanged code" if row["unmeasured"] == "unchanged code" else None

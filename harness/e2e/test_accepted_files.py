@@ -92,7 +92,7 @@ def test_a_name_with_a_star_only_accepts_itself(project, way):
         assert project.call("accept", "--reason", "checks", *named).code == 0
     scripted.commit(project, {"copy<char*>": 2000, "copy<char16_t>": 1800}, RULES)
     rows = project.call("gate", "--base", base, "--json").json["results"]
-    assert {row["benchmark"]: bool(row["acknowledged"]) for row in rows} == {"copy<char*>": True, "copy<char16_t>": False}
+    assert {row["benchmark"]: bool(row["accepted"]) for row in rows} == {"copy<char*>": True, "copy<char16_t>": False}
 
 
 @pytest.mark.parametrize("target", ["main", "develop"])

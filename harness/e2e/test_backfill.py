@@ -42,7 +42,7 @@ def test_a_page_with_a_slowdown_does_not_also_say_that_nothing_changed(project, 
 
 def test_each_commit_gets_its_run_and_its_ratio_before_the_next(project):
     commits = row(project, [1000] * 4)
-    assert project.call("backfill", f"{commits[0]}..", "--all", "--launches", "4", "--seed", "1").code == 0
+    assert project.call("backfill", f"{commits[0]}..", "--all", "--processes", "4", "--seed", "1").code == 0
     launches = rows_of(project, "SELECT commit_id FROM launch JOIN session ON session.id = session JOIN build ON build.id = head WHERE side = 'solo' "
                                 "ORDER BY launch.id")
     assert [commit for (commit,), _ in groupby(launches)] == commits
@@ -64,7 +64,7 @@ def test_commits_that_run_one_code_share_its_launches(project):
 
 def test_more_points_fill_in_between_and_nothing_is_measured_twice(project):
     commits = row(project, [1000] * 10)
-    asked = ("backfill", f"{commits[0]}..HEAD", "--launches", "1", "--points")
+    asked = ("backfill", f"{commits[0]}..HEAD", "--processes", "1", "--points")
     assert project.call(*asked, "3").code == 0
     assert measured(project) == [commits[0], commits[1], commits[5], commits[9]]
     result = project.call(*asked, "5")
@@ -81,7 +81,7 @@ def test_a_commit_that_brings_an_earlier_tree_back_is_a_point_of_its_own(project
     commits = [state(project, "bad", 1100)]
     project.git("revert", "--no-edit", "HEAD")
     commits.append(project.git("rev-parse", "HEAD"))
-    assert project.call("backfill", f"{good}~1..HEAD", "--launches", "1").code == 0
+    assert project.call("backfill", f"{good}~1..HEAD", "--processes", "1").code == 0
     assert measured(project)[1:] == [good, *commits]
 
 
@@ -99,7 +99,7 @@ def test_what_cannot_be_measured_is_named_and_walked_past(project):
 def test_a_commit_that_is_tried_again_in_vain_has_nothing_measured_beside_it(project):
     commits = row(project, [1000, 1000, "wrong", 1000, 1000], broken={1})
     for _ in range(2):
-        result = project.call("backfill", f"{commits[0]}..HEAD", "--launches", "1")
+        result = project.call("backfill", f"{commits[0]}..HEAD", "--processes", "1")
         assert result.code == 0 and "2 failed" in result.out, result.err
         assert measured(project) == [commits[0], *commits[2:]], "the newest was measured once more each time"
 
@@ -117,7 +117,7 @@ def test_nothing_measured_is_not_green(project, times, broken, filter, code, sai
 
 def test_an_interrupted_one_goes_on_where_it_was(project):
     commits = row(project, [1000] * 4)
-    asked = ("backfill", f"{commits[0]}..HEAD", "--all", "--launches", "20")
+    asked = ("backfill", f"{commits[0]}..HEAD", "--all", "--processes", "20")
     stepper = Stepper(project)
     process = project.start(*asked)
     stepper.advance(process, 7)
@@ -146,11 +146,11 @@ def test_counts_make_a_history_without_noise(project):
 
 def test_the_advice_to_measure_the_first_commit_works(project):
     row(project, [1000, 1000])
-    assert project.call("backfill", "HEAD", "--launches", "2").code == 0
+    assert project.call("backfill", "HEAD", "--processes", "2").code == 0
     first = project.git("rev-list", "--max-parents=0", "HEAD").strip()
     refused = project.call("compare", first, "HEAD")
     assert refused.code == 2 and (advice := refused.err.partition("measure it: swarmperf ")[2].split()), refused.err
-    measured = project.call(*advice, "--launches", "2", "--json")
+    measured = project.call(*advice, "--processes", "2", "--json")
     assert [c["commit"] for c in measured.json["results"]] == [first], measured.err
 
 

@@ -63,7 +63,7 @@ def test_every_capability_has_a_benchmark_a_test_or_a_reason(benchmarks):
 
 
 def test_every_budget_names_what_is_there(benchmarks):
-    for budget in read("budgets.toml")["budget"]:
+    for budget in read("targets.toml")["target"]:
         assert set(budget.get("strategy", [])) <= IDS, budget["id"]
         if "benchmark" in budget:
             assert matches(budget["benchmark"], benchmarks), f"{budget['id']}: no benchmark is called {budget['benchmark']}"
@@ -90,11 +90,11 @@ def test_the_headline_against_a_library_has_every_kernel_and_size(peer):
 def test_the_arms_of_a_budget_are_declared_at_one_version(listed):
     versions = {(entry["benchmark"], entry["impl"]): entry["version"] for entry in listed}
     compared = {}
-    for budget in read("budgets.toml")["budget"]:
+    for budget in read("targets.toml")["target"]:
         arm = next((budget[key] for key in ("versus", "reduction_of", "differs_from", "overhead_over") if key in budget), "")
         keys = dict(word.split("=") for word in arm.split())
-        parameters = {key: value for key, value in keys.items() if key not in ("impl", "lane")}
-        if set(keys) <= {"lane"}:
+        parameters = {key: value for key, value in keys.items() if key not in ("impl", "platform")}
+        if set(keys) <= {"platform"}:
             continue  # another lane of a suite has the same benchmarks
         for (name, impl), version in versions.items():
             if impl != budget.get("impl", "own") or not fnmatchcase(name, budget["benchmark"]):
@@ -123,7 +123,7 @@ def test_the_tuning_guide_names_benchmarks_that_are_there(benchmarks):
 def test_the_numbers_of_the_strategy_are_all_there():
     """Section by section, the figures that the strategy names."""
     targets = {}
-    for budget in read("budgets.toml")["budget"]:
+    for budget in read("targets.toml")["target"]:
         targets.setdefault(budget["section"].split()[0], []).append(budget["target"])
     wanted = {
         "summary": [">= 6x", ">= 2.8x", ">= 35 %", "< 100 ms", ">= 90 %"],
@@ -155,22 +155,22 @@ def test_the_scorecard_says_what_is_measured_and_keeps_it(tmp_path):
                                      ("fine", "< 2 us", 'benchmark = "core/x"'), ("slow", "< 100 ns", 'benchmark = "core/x"'),
                                      ("gone", "< 1 s", 'benchmark = "core/gone"'),
                                      ("later", "< 1 s", 'missing = "a reason"'), ("never", "< 1 s", 'unmeasurable = "no browser"')]))
-    done = swarmperf("budget", "--db", db, "--file", str(budgets), "--json")
+    done = swarmperf("targets", "--db", db, "--file", str(budgets), "--json")
     assert done.returncode == 0, done.stderr
     said = json.loads(done.stdout)
     assert {r["budget"]: r["status"] for r in said["results"]} == {
         "fine": "met", "slow": "missed", "gone": "unmeasured", "later": "unmeasured", "never": "unmeasurable"}
     (execution,) = [s for s in said["scores"] if s["part"] == "execution"]
     assert execution["value"] is None and execution["measured"] == 0.4 and execution["lo"] < execution["hi"]
-    text = swarmperf("budget", "--db", db, "--file", str(budgets)).stdout
+    text = swarmperf("targets", "--db", db, "--file", str(budgets)).stdout
     for word in ("met", "missed", "not measured yet", "not measurable here", "no browser"):
         assert word in text
-    assert swarmperf("budget", "--db", db, "--file", str(budgets), "--check").returncode == 1
-    assert swarmperf("budget", "--db", db, "--file", str(budgets), "--check", "--filter", "gone").returncode == 3
-    history_said = json.loads(swarmperf("budget", "--db", db, "--history", "--json").stdout)["results"]
+    assert swarmperf("targets", "--db", db, "--file", str(budgets), "--check").returncode == 1
+    assert swarmperf("targets", "--db", db, "--file", str(budgets), "--check", "--filter", "gone").returncode == 3
+    history_said = json.loads(swarmperf("targets", "--db", db, "--history", "--json").stdout)["results"]
     assert len(history_said) == 3, "whole scorecards are kept, filtered ones are not"
-    assert swarmperf("budget", "--db", db, "--file", str(tmp_path / "none.toml")).returncode == 2
-    assert swarmperf("budget", "--db", db, "--file", str(budgets), "--machine", "another").returncode == 4
+    assert swarmperf("targets", "--db", db, "--file", str(tmp_path / "none.toml")).returncode == 2
+    assert swarmperf("targets", "--db", db, "--file", str(budgets), "--machine", "another").returncode == 4
 
 
 def test_a_project_without_chapters_and_groups_has_targets_and_no_score(tmp_path):
@@ -195,7 +195,7 @@ def test_no_open_regression_is_told_only_where_somebody_looked(tmp_path):
 
     def said(text, store=db):
         (tmp_path / "budgets.toml").write_text(text)
-        done = swarmperf("budget", "--db", store, "--file", file, "--check", "--json")
+        done = swarmperf("targets", "--db", store, "--file", file, "--check", "--json")
         return done.returncode, json.loads(done.stdout)["results"][0]
 
     code, one = said(regressions + gone)
@@ -222,20 +222,20 @@ def test_targets_of_one_figure_are_one_finding(tmp_path):
         f'[[budget]]\nid = "{name}"\nsection = "1"\ntitle = "{name}"\ntarget = "{target}"\nbenchmark = "core/{benchmark}"\n{more}\n'
         for name, target, benchmark, more in [("first", "< 100 ns", "x", ""), ("met", "< 1 s", "x", ""),
                                               ("second", "< 200 ns", "x", 'method = "less work"'), ("gone", "< 1 s", "gone", "")]))
-    text = swarmperf("budget", "--db", db, "--file", str(budgets)).stdout
+    text = swarmperf("targets", "--db", db, "--file", str(budgets)).stdout
     assert text.index("< 200 ns") < text.index("< 1 s"), "missed targets come first"
     (line,) = [line for line in text.splitlines() if "first" in line and line.startswith("- ")]
     assert line.startswith("- core/x native") and "misses 2 targets: first (< 100 ns), second (< 200 ns)." in line
     assert "less work" in line and "swarmperf " in line and "core/x" in line.split("swarmperf ")[1]
     assert len([line for line in text.splitlines() if line.startswith("- ")]) == 2, "the other is run --gaps"
-    each = json.loads(swarmperf("budget", "--db", db, "--file", str(budgets), "--json").stdout)["results"]
+    each = json.loads(swarmperf("targets", "--db", db, "--file", str(budgets), "--json").stdout)["results"]
     assert ["core/x" in r["recommendation"] for r in each] == [True, False, True, False]
 
 
 def test_gaps_are_what_the_scorecard_lacks(project):
     scripted.write(project.folder, {"quick": 100, "slow": 900, "other": 50})
     (project.folder / "baselines").mkdir()
-    (project.folder / "baselines/budgets.toml").write_text("".join(
+    (project.folder / "baselines/targets.toml").write_text("".join(
         f'[[budget]]\nid = "{name}"\nsection = "1"\ntitle = "{name}"\ntarget = "{target}"\n{how}\n' for name, target, how in [
             ("met", "< 1 s", 'benchmark = "quick"'), ("ratio", ">= 1x", 'benchmark = "slow"\nversus = "impl=peer"'),
             ("gone", "< 1 s", 'benchmark = "gone"'), ("missed", "< 1 ns", 'benchmark = "slow"')]))
@@ -248,7 +248,7 @@ def test_gaps_are_what_the_scorecard_lacks(project):
     assert measured("--gaps") == (0, {"slow"}), "quick is met, and no target is about the other"
     code, said = measured("--gaps")
     assert code == 2 and "no benchmark here can settle a target" in said and "ratio, gone" in said
-    assert measured("--gaps", "--lanes", "nowhere/*")[0] == 2
+    assert measured("--gaps", "--platforms", "nowhere/*")[0] == 2
 
 
 CHECKS = '[[budget]]\nid = "checks"\nsection = "1"\ntier = 1\ntitle = "checks"\ntarget = "{}"\nsource = "launches_ok"\n'
@@ -258,7 +258,7 @@ def scorecard(project, text, *arguments):
     """The rows of the scorecard of a file with these budgets, by id."""
     file = project.folder / "some.toml"
     file.write_text(text)
-    result = project.call("budget", "--file", str(file), "--json", *arguments)
+    result = project.call("targets", "--file", str(file), "--json", *arguments)
     assert result.code == 0, result.err
     return {row["budget"]: row for row in result.json["results"]}
 
@@ -312,5 +312,5 @@ def test_a_benchmark_that_fails_now_is_not_met_by_an_old_run(project):
     assert rows["kept"]["measured_in"] == [{"session": 1, "commit": old}]
     assert rows["broken"]["status"] == "unsure" and rows["broken"]["note"].endswith("broken failed in session #2: wrong result")
     assert "failed in session #2" in rows["broken"]["recommendation"]
-    text = project.call("budget", "--file", "some.toml").out
+    text = project.call("targets", "--file", "some.toml").out
     assert re.search(rf"\({busy}of session #1, commit {old[:10]}\)", text) and "broken failed in session #2" in text

@@ -54,7 +54,7 @@ def test_the_first_gate_compiles_only_what_changed_since_init(theirs: Any, files
     compiled = [line.rsplit("/")[-1] for line in log.read_text().splitlines() if " -c " in line]
     assert (compiled.count("dependency.c"), compiled.count("work.c")) == (1, 3)
     shutil.rmtree(theirs.environment["SWARMPERF_CACHE"])
-    run = theirs.call("run", "--launches", "1", "--json")
+    run = theirs.call("run", "--processes", "1", "--json")
     assert [row["benchmark"] for row in run.json["results"]] == ["b"], "the copy of the program finds the copy of its library"
     assert "work.c" in json.dumps(run.json["findings"]), "the program is older than this source"
     subprocess.run(["ninja", "-C", "build", "libdependency.so"], cwd=theirs.folder, check=True, capture_output=True)

@@ -30,7 +30,7 @@ def commit(project, times, command="true", artefacts=ARTEFACTS, suite="sh suite.
 
 
 def backfill(project, *more, since="HEAD~2"):
-    return project.call("backfill", f"{since}..HEAD", "--launches", "1", "--json", *more)
+    return project.call("backfill", f"{since}..HEAD", "--processes", "1", "--json", *more)
 
 
 def told(result):
@@ -85,7 +85,7 @@ def test_a_second_one_waits_and_builds_versions_of_its_own(project):
     marker, go = project.folder.parent / "building", project.folder.parent / "go"
     build = f"touch '{marker}'; until [ -e '{go}' ]; do sleep 0.05; done; cp nanoseconds times.txt"
     commits = [commit(project, None, build, nanoseconds=f"work {nanoseconds}\n")[:10] for nanoseconds in (1000, 1100)]
-    command = "backfill", "HEAD~2..HEAD", "--launches", "1", "--json", "--filter", "work"
+    command = "backfill", "HEAD~2..HEAD", "--processes", "1", "--json", "--filter", "work"
     first, first_out = start_without_ending(project, *command)
     while not marker.exists() and first.poll() is None:
         time.sleep(0.01)

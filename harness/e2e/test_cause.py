@@ -199,7 +199,7 @@ def test_a_note_explains_why_no_cause_is_named(project: Any, flags: str, reason:
 def test_debug_information_does_not_make_a_moved_line_a_change(project: Any) -> None:
     project.write(work_dot_h="// A comment moves all lines.\n" + WORK_H)
     result = project.call("gate", "--base", "HEAD", "--json")
-    assert [row["reason"] for row in result.json["results"]] == ["unchanged code"] * 2, result.err
+    assert [row["unmeasured"] for row in result.json["results"]] == ["unchanged code"] * 2, result.err
 
 
 @pytest.mark.extended
@@ -211,7 +211,7 @@ def test_debug_information_counts_if_a_benchmark_reads_the_file(project: Any) ->
     project.commit("Add a tool")
     project.write(tool_dot_c="// A comment moves all lines.\n" + source)
     result = project.call("gate", "--base", "HEAD", "--json", *ONE_PAIR, "--layout", "as-built")
-    assert {row["benchmark"] for row in result.json["results"] if row["reason"] == "unchanged code"} == {"runs", "loads"}, result.out + result.err
+    assert {row["benchmark"] for row in result.json["results"] if row["unmeasured"] == "unchanged code"} == {"runs", "loads"}, result.out + result.err
     assert len(result.json["results"]) == len(commands)
 
 

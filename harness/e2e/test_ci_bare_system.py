@@ -22,7 +22,7 @@ INSTALL = "apt-get update && apt-get install --yes --no-install-recommends"
 CERTIFICATES = "/etc/ssl/certs/ca-certificates.crt"  # pip and uv have lists of their own, which lack a company's proxy.
 RUNNER = {"HOME": HOME, "RUNNER_TEMP": HOME, "GITHUB_WORKSPACE": f"{HOME}/checkout", "GITHUB_PATH": f"{HOME}/path", "GITHUB_STEP_SUMMARY": f"{HOME}/summary",
           "GITHUB_SERVER_URL": "https://example.org", "GITHUB_REPOSITORY": "a/b", "CI": "true", "PIP_CERT": CERTIFICATES, "SSL_CERT_FILE": CERTIFICATES}
-NOISE = {"W120", "W121", "W124", "W126", "W127", "W130"}  # These warnings depend on the times, and not on what's installed.
+NOISE = {"W120", "W121", "W124", "W126", "W127"}  # These warnings depend on the times, and not on what's installed.
 
 CPP = {"work.h": SPLIT_H, "bench.cpp": BENCH_CPP,
        "CMakeLists.txt": "cmake_minimum_required(VERSION 3.16)\nproject(work CXX)\nfind_package(benchmark REQUIRED)\n"

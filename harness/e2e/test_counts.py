@@ -210,7 +210,7 @@ def test_a_run_keeps_the_counts_of_one_build(suites):
     assert suites.call("run", "-q", "--suite", "./plain", *BOTH).code == 0
     beside = rows(suites.call("compare", "--json"))
     assert beside["allocations"]["verdict"] == "faster" and set(beside) == {"instructions", "allocations"}
-    shown = suites.call("run", "-q", "--suite", "./plain", *BOTH, "--metrics", "time", "--launches", "1").out
+    shown = suites.call("run", "-q", "--suite", "./plain", *BOTH, "--metrics", "time", "--processes", "1").out
     assert "0 allocations" in shown and "exact" in shown and "1 benchmark, 1 to 2 processes each" in shown, "one was timed, two were counted"
     named = suites.call("run", "--json", "-q", "--suite", "./unmarked", "--metrics", "instructions")
     assert named.code == 2 and "does not mark what it times" in named.err

@@ -122,7 +122,7 @@ def test_a_commit_is_one_of_the_repository_and_brings_its_time(project, tmp_path
 
 
 def test_our_own_files_say_their_label_and_commit_themselves(project, stranger, tmp_path):
-    assert project.call("run", "--suite", f"'{stranger}'", "--filter", "mix/1024", "--launches", "1").code == 0
+    assert project.call("run", "--suite", f"'{stranger}'", "--filter", "mix/1024", "--processes", "1").code == 0
     assert project.call("export", "--all", "-o", str(tmp_path / "own.json")).code == 0
     result = project.call("import", str(tmp_path / "own.json"), "--label", "mine", "--db", str(tmp_path / "x.db"))
     assert result.code == 2 and "own.json was written by swarmperf" in result.err
@@ -182,7 +182,7 @@ def test_everything_exported_comes_back_the_same(project, tmp_path):
 def test_our_own_csv_reads_back_as_the_runs_it_was_written_from(project, stranger, tmp_path):
     files = []
     for number in ("1", "2"):
-        assert project.call("run", "--suite", f"'{stranger}'", "--filter", "mix/1024", "--launches", "2").code == 0
+        assert project.call("run", "--suite", f"'{stranger}'", "--filter", "mix/1024", "--processes", "2").code == 0
         files.append(str(tmp_path / f"e{number}.csv"))
         assert project.call("export", number, "--format", "csv", "-o", files[-1]).code == 0
     stored, of_files = (project.call("compare", *sides, "--json").json for sides in (("1", "2"), files))
@@ -447,7 +447,7 @@ def test_every_verb_has_a_page_that_groff_reads_without_a_word(project, tmp_path
 
 
 def test_report_writes_markdown_and_an_index(project, stranger, tmp_path):
-    assert project.call("run", "--suite", f"'{stranger}'", "--filter", "mix/1024", "--launches", "2").code == 0
+    assert project.call("run", "--suite", f"'{stranger}'", "--filter", "mix/1024", "--processes", "2").code == 0
     (tmp_path / "site").mkdir()
     both = project.call("report", "--out", str(tmp_path / "site/a.html"), "--markdown", str(tmp_path / "a.md"), "--json")
     assert both.code == 0 and set(both.json) == {"schema", "report", "markdown"}, both.err

@@ -152,7 +152,7 @@ def test_what_strangers_do_with_google_benchmark_costs_no_verdict(project, stran
     assert (rows["special"]["verdict"], rows["special"]["note"]) == ("skipped", "this CPU has no AMX")
     assert all(r["pairs"] >= 4 for name, r in rows.items() if name != "special")
     assert [f["subject"] for f in result.json["findings"] if f["code"] == "W122"] == ["twice/8"]
-    alone = project.call("run", "--suite", habits, "--launches", "1", "--json")
+    alone = project.call("run", "--suite", habits, "--processes", "1", "--json")
     assert alone.code == 0, alone.out
     assert [(f["benchmark"], f["why"], f["skipped"]) for f in alone.json["failures"]] == [("special", "this CPU has no AMX", True)]
     only = project.call("run", "--suite", habits, "--filter", "special", "--json")
@@ -196,7 +196,7 @@ def test_a_suite_that_needs_an_argument_costs_the_others_nothing(project):
     assert result.code == 5 and result.verdicts() == {"work": "same", "suite tool": "failed"}, result.out
     assert "wants a file" in result.json["results"][0]["note"]
     assert project.call("gate", "--base", base, "--filter", "work").code == 0, "what was asked for is there"
-    alone = project.call("run", "--launches", "1", "--json")
+    alone = project.call("run", "--processes", "1", "--json")
     assert alone.code == 5 and [f["benchmark"] for f in alone.json["failures"]] == ["tool"]
     assert {r["benchmark"] for r in alone.json["results"]} == {"work"}
     listed = project.call("list")

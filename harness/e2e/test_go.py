@@ -82,7 +82,7 @@ def iterations_of_pairs(project):
 
 def test_both_versions_run_the_same_iterations_and_a_loop_is_entered_once(with_clock):
     triple_the_cost(with_clock, PLAIN + (LOOP if has_loop() else ""))
-    result = gate(with_clock, "--all", "--pairing", "twin")
+    result = gate(with_clock, "--all", "--pairing", "shared")
     assert result.code == 1 and set(result.verdicts().values()) == {"slower"}, result.out + result.err
     pairs = iterations_of_pairs(with_clock)
     assert pairs and all(fewest == most for fewest, most in pairs), pairs
@@ -93,7 +93,7 @@ def test_both_versions_run_the_same_iterations_and_a_loop_is_entered_once(with_c
 def test_only_short_pairs_get_the_quiet_collector_and_the_users_settings_win(with_clock):
     triple_the_cost(with_clock, PLAIN)
     with_clock.environment["GODEBUG"] = "madvdontneed=1"
-    assert gate(with_clock, "--all", "--pairing", "twin").code == 1
+    assert gate(with_clock, "--all", "--pairing", "shared").code == 1
     assert {setting for *_, setting in notes(with_clock)} == {"debug:madvdontneed=1", "debug:gcstoptheworld=1,madvdontneed=0,madvdontneed=1"}
 
 
@@ -142,7 +142,7 @@ TWO_MODULES = {
     "app/app_test.go": 'package app\n\nimport ("testing"; "example.org/shop")\n\n'
                        'func BenchmarkOrder(b *testing.B) { b.ReportMetric(float64(shop.Cost()), "ns/op") }\n',
     ".gitignore": "go.work\n*.test\n", **{f"{folder}/{name}": text for folder in ("shop", "release")
-                                         for name, text in (("go.mod", "module example.org/shop\n\ngo 1.21\n"), ("shop.go", library(100)))}}
+                                          for name, text in (("go.mod", "module example.org/shop\n\ngo 1.21\n"), ("shop.go", library(100)))}}
 
 
 @pytest.mark.parametrize("workspace", ["use ./app\nuse ./shop", "use ./app\nreplace example.org/shop v1.0.0 => ./shop"], ids=["use", "replace"])

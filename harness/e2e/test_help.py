@@ -18,16 +18,6 @@ def test_help_begins_with_exit_codes_and_eight_options(project, command):
     assert re.findall(r"--[a-z-]+", text.split("\nOther options\n")[1]) == ["--help"], "every option has a group"
 
 
-@pytest.mark.parametrize("current, older, value", [("--timeout", "--limit", "30s"), ("--platforms", "--lanes", "native"),
-                                                   ("--processes", "--launches", "1")])
-def test_older_names_work_but_are_not_listed(project, current, older, value):
-    scripted.write(project.folder, {"work": 1000})
-    for text in project.call("run", "--help").out, project.call("completion", "bash").out.replace("--limit", ""):  # `accept` keeps --limit
-        assert current in text and older not in text
-    for name in current, older:
-        assert project.call("run", name, value, "-q").code == 0
-
-
 def test_a_note_that_only_explains_the_time_needs_explain(project):
     """With a `prepare` command, no benchmark can be left out (N050). That costs time, but the pass is as good as any."""
     prepare = 'prepare = "true"\n'

@@ -481,7 +481,7 @@ def test_names_and_subjects_that_are_not_utf8_are_printed_all_the_same(machine, 
         assert done.code == 0 and "caf\ufffd" in done.out, done.err
 
 
-@pytest.mark.parametrize("more", [("--filter", "x"), ("--lanes", "x"), ("--tolerance", "5%"), ("--all-metrics",)])
+@pytest.mark.parametrize("more", [("--filter", "x"), ("--platforms", "x"), ("--tolerance", "5%"), ("--all-metrics",)])
 def test_what_is_of_the_store_does_not_go_with_files(tmp_path, more):
     (tmp_path / "a.json").write_text(json.dumps({"values": [1.0] * 20}))
     done = swarmperf("trend", "--input", str(tmp_path / "a.json"), *more)
@@ -501,5 +501,5 @@ def test_a_machine_that_never_ran_is_told_those_that_did(machine, tmp_path):
     history(db, "a machine", step)
     budgets = tmp_path / "budgets.toml"
     budgets.write_text('[[budget]]\nid = "x"\nsection = "1"\ntier = 1\ntitle = "x"\ntarget = "< 1 ms"\nbenchmark = "core/x"\n')
-    done = swarmperf("budget", "--db", db, "--file", str(budgets), "--machine", "another")
+    done = swarmperf("targets", "--db", db, "--file", str(budgets), "--machine", "another")
     assert done.returncode == 4 and "there are: a machine" in done.stderr

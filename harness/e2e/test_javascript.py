@@ -4,7 +4,7 @@ import copy
 import shutil
 
 import pytest
-from conftest import ONE_PAIR, ROOT, TOOL, made_in
+from conftest import ONE_PAIR, ROOT, TOOL, made_in, why_skipped
 
 TINYBENCH = ROOT / "node_modules/tinybench"
 pytestmark = [pytest.mark.extended, pytest.mark.skipif(not TINYBENCH.is_dir(), reason="tinybench is not installed: npm ci"),
@@ -64,7 +64,7 @@ def measured(javascript):
 def unchanged(project, *sides):
     """Returns the benchmarks that are skipped as unchanged, and the codes of the findings."""
     result = project.call("ab", *sides, "--json", "-q", *ONE_PAIR)
-    rows = {row["benchmark"]: row["reason"] for row in result.json["results"]}
+    rows = {row["benchmark"]: why_skipped(row) for row in result.json["results"]}
     assert set(rows) == {"first", "second", "third"}, result.out + result.err
     return {name for name, reason in rows.items() if reason == "unchanged code"}, {finding["code"] for finding in result.json["findings"]}
 
@@ -102,7 +102,7 @@ def test_two_scripts_are_compared_without_a_linker_warning(javascript):
 
 @pytest.mark.weekly
 def test_profile_names_the_function_and_its_source_line(measured):
-    result = measured.call("profile", "first", "--base", "HEAD~1", "--json", "-q", "--launches", "4")
+    result = measured.call("profile", "first", "--base", "HEAD~1", "--json", "-q", "--processes", "4")
     assert result.code == 0, result.err
     first = result.json["results"][0]
     assert first["function"] == "changing (work.mjs:4)" and first["change"] > first["base"], result.out

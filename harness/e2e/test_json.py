@@ -38,9 +38,9 @@ def test_what_looks_back(stored, tmp_path):
     assert holds("regressions", swarmperf("regressions", "--db", stored, "--json").stdout)["results"][0]["events"]
     budgets = tmp_path / "budgets.toml"
     budgets.write_text('[[budget]]\nid = "x"\nsection = "1"\ntier = 1\ntitle = "x"\ntarget = "< 1 ms"\nbenchmark = "core/x"\ngroup = "execution"\n')
-    asked = ("budget", "--db", stored, "--file", str(budgets), "--machine", "a machine", "--json")
+    asked = ("targets", "--db", stored, "--file", str(budgets), "--machine", "a machine", "--json")
     assert holds("budget", swarmperf(*asked).stdout)["scores"]
-    assert holds("budget", swarmperf("budget", "--db", stored, "--history", "--json").stdout)["results"]
+    assert holds("budget", swarmperf("targets", "--db", stored, "--history", "--json").stdout)["results"]
 
 
 def test_what_moves_and_explains(stored, tmp_path):

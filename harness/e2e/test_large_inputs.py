@@ -25,7 +25,7 @@ def test_the_first_error_of_a_long_build_log_is_shown(project, filler):
     assert max(log.stat().st_size for log in (project.folder.parent / "cache").rglob("*.log")) < 10 << 20
 
 
-@pytest.mark.parametrize("name, command", [("bench.toml", "list"), ("bench.toml", "try"), ("baselines/budgets.toml", "targets")])
+@pytest.mark.parametrize("name, command", [("bench.toml", "list"), ("bench.toml", "try"), ("baselines/targets.toml", "targets")])
 def test_a_file_of_settings_is_refused_before_it_is_read(project, name, command):
     scripted.commit(project, {"work": 1000})
     assert project.call("run", "--processes", "1").code == 0

@@ -79,7 +79,7 @@ def commit(project, files):
 def measured(project, files):
     commit(project, files)
     result, rows = gate(project)
-    return {name.split("::")[-1] for name, row in rows.items() if row["reason"] != "unchanged code"}, result
+    return {name.split("::")[-1] for name, row in rows.items() if row["unmeasured"] != "unchanged code"}, result
 
 
 def findings(result):

@@ -88,7 +88,7 @@ def test_a_later_benchmark_that_imports_the_checkout_is_measured(theirs):
     commit(theirs, {"src/slug.py": "def work():\n    return sum(range(500001))\n"})
     theirs.environment["PYTHONPATH"] = str(theirs.folder / "src")
     result = gate(theirs, *ONE_PAIR)
-    assert {row["benchmark"]: row["reason"] for row in result.json["results"]}["test_a.py::test_slug"] != "unchanged code", result.err
+    assert {row["benchmark"]: row["unmeasured"] for row in result.json["results"]}["test_a.py::test_slug"] != "unchanged code", result.err
 
 
 def test_pytest_keeps_its_bytecode_between_processes(theirs):

@@ -3,6 +3,7 @@ import shutil
 from pathlib import Path
 
 import pytest
+from conftest import why_skipped
 
 HOST = Path(__file__).resolve().parents[2] / "build/release/swarmperf-control-node"
 CLANG, LINKER = (next(filter(None, map(shutil.which, names)), None) for names in (["clang++-14", "clang++"], ["wasm-ld-14", "wasm-ld"]))
@@ -82,5 +83,5 @@ def test_only_benchmarks_that_reach_the_change_in_a_module_are_measured(project)
     commit_edit(project, "* 31", "* 31 * x")
     result = project.call("gate", "--base", "HEAD~1", "--head", "HEAD", "--budget", "5s", "--json")
     rows = {row["benchmark"]: row for row in result.json["results"]}
-    assert rows["second"]["reason"] == "unchanged code", result.json
-    assert rows["first"]["reason"] is None, rows["first"]
+    assert why_skipped(rows["second"]) == "unchanged code", result.json
+    assert why_skipped(rows["first"]) is None, rows["first"]

@@ -26,3 +26,9 @@ def test_both_spellings_of_an_accent_name_one_benchmark(project):
     scripted.commit(project, {"caf\u00e9": 1000})
     scripted.commit(project, {"cafe\u0301": 2000})
     assert project.call("gate", "--base", "HEAD~1", "--json").verdicts() == {"caf\u00e9": "slower"}
+
+
+def test_log_shortens_a_label_between_two_letters(project):
+    (project.folder / "a.csv").write_text("benchmark,value\nparse,1\n")
+    assert project.call("import", "a.csv", "--label", "新しいパーサーを使った二回目のビルド 2").code == 0
+    assert "...ーを使った二回目のビルド 2" in project.call("log").out

@@ -13,7 +13,7 @@ COMPARE = compare_py()
 
 
 def test_wrong_results_are_never_timed_and_each_is_named(project):
-    result = project.call("run", "--suite", f"'{ODD}'", "--launches", "1", "--json")
+    result = project.call("run", "--suite", f"'{ODD}'", "--processes", "1", "--json")
     assert result.code == 5
     assert [r["benchmark"] for r in result.json["results"]] == ["odd/good"]
     why = {f["benchmark"]: f["why"] for f in result.json["failures"]}

@@ -9,14 +9,14 @@ import sys
 import pytest
 import scripted
 
-FEW = ("--filter", "mix/1024", "--launches", "1", "--json")
+FEW = ("--filter", "mix/1024", "--processes", "1", "--json")
 
 
 def test_a_gate_after_a_run_judges_the_last_commit_and_not_the_store(project):
     del project.environment["SWARMPERF_DB"]  # beside bench.toml, where git sees it
     base = scripted.commit(project, {"first": 1000})
     head = scripted.commit(project, {"first": 1700})
-    assert project.call("run", "--launches", "1").code == 0
+    assert project.call("run", "--processes", "1").code == 0
     result = project.call("gate", "--json")
     assert result.code == 1, result.err
     assert (result.json["base"]["commit"], result.json["head"]["commit"]) == (base, head)
@@ -56,7 +56,7 @@ def test_a_program_that_was_built_before_the_commit_has_none(project):
     project.commit("a program")
 
     def measured():
-        result = project.call("run", "--suite", "./work", "--kind", "command", "--launches", "1", "--json")
+        result = project.call("run", "--suite", "./work", "--kind", "command", "--processes", "1", "--json")
         assert result.code == 0, result.err
         return [f["text"] for f in result.json["findings"] if f["code"] == "W112"]
 

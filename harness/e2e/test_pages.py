@@ -94,7 +94,7 @@ def manual(tmp_path_factory, quick_tool):
     project = made_in(tmp_path_factory.mktemp("manual"), quick_tool)
     manual_project.make(project)
     project.git("config", "user.name", "Ann")  # `accept` needs an owner
-    for command in "gate --budget 1m", "run --launches 2", "run --launches 2", "baseline bless":
+    for command in "gate --budget 1m", "run --processes 2", "run --processes 2", "baseline bless":
         proc = manual_project.typed(project, f"swarmperf {command}")
         assert proc.returncode in (0, 1), proc.stderr
     return project

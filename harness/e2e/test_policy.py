@@ -62,7 +62,7 @@ def test_a_change_cannot_loosen_its_own_gate(project):
     result = project.call("gate", "--base", base, "--json")
     assert result.code == 1, result.err
     slow = row(result, "agents/spawn")
-    assert (slow["verdict"], slow["acknowledged"], slow["tolerance"]) == ("slower", None, 0.05)
+    assert (slow["verdict"], slow["accepted"], slow["tolerance"]) == ("slower", None, 0.05)
     found = codes(result)
     assert "tolerance 5 % becomes 900 %" in found["P402"] and "adds override *" in found["P402"]
     assert "adds agents/*" in found["P403"] and "ann" in found["P403"]
@@ -166,8 +166,8 @@ def test_an_acknowledgement_that_has_expired_leaves_the_regression_open(project)
         base = commit(project, BASE, acknowledged=acknowledged(until=until))
         commit(project, SLOWER)
         result = project.call("gate", "--base", base, "--json")
-        accepted = row(result, "agents/spawn")["acknowledged"]
-        assert result.code == code and (accepted is None if code else "ann" in accepted and "bounds checks" in accepted)
+        accepted = row(result, "agents/spawn")["accepted"]
+        assert result.code == code and (accepted is None if code else (accepted["owner"], accepted["reason"]) == ("ann", "bounds checks"))
         known = project.call("regressions", "--all", "--json").json["results"]
         assert [r["state"] for r in known if r["commit_before"] == base] == [state]
         assert state == "open" or "ann" in known[-1]["events"][-1]["note"]

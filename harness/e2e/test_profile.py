@@ -36,7 +36,7 @@ def both(tmp_path_factory):
 @pytest.fixture(scope="module")
 def built(both):
     """The suite of head, as the tool builds it."""
-    result = both.call("profile", "second", "--base", "HEAD~1", "-q", "--launches", "1")
+    result = both.call("profile", "second", "--base", "HEAD~1", "-q", "--processes", "1")
     assert result.code == 0, result.err
     return next((both.folder.parent / "cache").rglob("the suite"))
 
@@ -46,7 +46,7 @@ def rows(result):
 
 
 def test_the_function_that_a_change_made_slower_comes_first(both):
-    result = both.call("profile", "first", "--base", "HEAD~1", "--json", "-q", "--launches", "6")
+    result = both.call("profile", "first", "--base", "HEAD~1", "--json", "-q", "--processes", "6")
     assert result.code == 0, result.err
     found = rows(result)
     holds("profile", result.out, "gate")
@@ -63,7 +63,7 @@ def test_the_function_that_a_change_made_slower_comes_first(both):
 
 
 def test_one_build_is_told_by_shares_and_kept_by_itself(both, built):
-    result = both.call("profile", "second", "--suite", f"'{built}'", "--json", "-q", "--launches", "2")
+    result = both.call("profile", "second", "--suite", f"'{built}'", "--json", "-q", "--processes", "2")
     assert result.code == 0, result.err
     holds("profile", result.out, "gate")
     assert rows(result)["work::steady"]["share"] > 0.7
@@ -84,7 +84,7 @@ def test_few_launches_have_no_interval(both, built):
 
 def test_versions_whose_threads_need_several_cores_run_one_after_the_other(both):
     suite = f"'{ROOT / 'build/release/suite'}'"
-    result = both.call("profile", "scalability/letters", "--base-suite", suite, "--head-suite", suite, "--launches", "1", "--json", "-q")
+    result = both.call("profile", "scalability/letters", "--base-suite", suite, "--head-suite", suite, "--processes", "1", "--json", "-q")
     assert result.code == 0, result.err
     assert result.json["results"]
 
@@ -94,7 +94,7 @@ def test_versions_whose_threads_need_several_cores_run_one_after_the_other(both)
     (["frist", "--base", "HEAD"], 2, "did you mean 'first'"),
     (["first", "--suite", "x", "--base", "HEAD"], 2, "--suite profiles one build"),
     (["first", "--suite", "./absent"], 5, "absent"),
-    (["first", "--launches", "0"], 2, "--processes"),
+    (["first", "--processes", "0"], 2, "--processes"),
     (["first", "--budget", "90"], 2, "--budget"),
 ])
 def test_mistakes_are_named(both, arguments, code, words):
@@ -103,7 +103,7 @@ def test_mistakes_are_named(both, arguments, code, words):
 
 
 def test_a_browser_is_refused_by_name(both):
-    result = both.call("profile", "core/gemm/f32/n=64", "--lanes", "chromium/simd")
+    result = both.call("profile", "core/gemm/f32/n=64", "--platforms", "chromium/simd")
     assert result.code == 2 and "cannot look into a browser" in result.err
 
 
@@ -131,7 +131,7 @@ def test_a_stripped_library_is_told_by_what_was_called_of_it(tmp_path, quick_too
     project = Project(tmp_path, quick_tool)
     project.write(copy_dot_c=LIBRARY_C)
     subprocess.run(["cc", "-O1", "-fno-builtin", "copy.c", "-o", "copies"], cwd=tmp_path, check=True)
-    result = project.call("profile", "cop", "--suite", "./copies", "--kind", "command", "--launches", "1", "--json", "-q")
+    result = project.call("profile", "cop", "--suite", "./copies", "--kind", "command", "--processes", "1", "--json", "-q")
     assert result.code == 0, result.err
     assert result.json["benchmark"] == "./copies", "a part of the name is enough"
     assert result.json["results"][0]["function"] == "memcpy"
@@ -142,7 +142,7 @@ def test_a_python_program_gets_its_own_line_with_the_time_of_the_library(tmp_pat
     project = Project(tmp_path, quick_tool)
     project.shares_machine = True
     project.write(work_dot_py="import copy\n\n\ndef clone(rows):\n    return copy.deepcopy(rows)\n\n\nclone([[i] for i in range(100000)])\n")
-    result = project.call("profile", "work", "--suite", f"{sys.executable} work.py", "--kind", "command", "--launches", "1", "--json", "-q")
+    result = project.call("profile", "work", "--suite", f"{sys.executable} work.py", "--kind", "command", "--processes", "1", "--json", "-q")
     assert result.code == 0, result.err
     first = result.json["lines"][0]
     assert (first["function"], first["line"]) == ("clone", "work.py:5") and "clone, work.py:5" in result.json["answer"]
@@ -159,6 +159,6 @@ def test_a_profile_of_one_suite_uses_the_builds_of_a_gate(project):
     project.call("gate", "--base", "HEAD~1", *ONE_PAIR, "--no-cause")
     built = log.read_text()
     assert built.count("one") >= 2
-    project.call("profile", "one", "--base", "HEAD~1", "--launches", "1")
-    project.call("profile", "one", "--launches", "1")
+    project.call("profile", "one", "--base", "HEAD~1", "--processes", "1")
+    project.call("profile", "one", "--processes", "1")
     assert log.read_text() == built

@@ -22,8 +22,8 @@ from conftest import BENCH_TOML, TOOL
         (["gate", "--base", "no-such-ref"], 2, "is not a commit, branch or tag"),
         (["gate", "--tolerance", "5"], 2, "such as 5%"),
         (["run", "--budget", "90"], 2, "such as 90s"),
-        (["run", "--limit", "soon"], 2, "--timeout"),
-        (["ab", "--base-suite", "a", "--head-suite", "b", "--limit", "3"], 2, "--timeout"),
+        (["run", "--timeout", "soon"], 2, "--timeout"),
+        (["ab", "--base-suite", "a", "--head-suite", "b", "--timeout", "3"], 2, "--timeout"),
         (["gate", "--base", "HEAD", "--base-suite", "x"], 2, "have to be of one kind"),
         (["ab", "--base-suite", "x"], 2, "are both needed"),
         (["ab", "./bench.cpp"], 2, "only ./bench.cpp was given, and ab compares two"),
@@ -57,7 +57,7 @@ def test_who_wants_json_gets_an_object_of_errors_too(project, arguments, code):
 
 
 def test_a_reader_who_has_enough_is_no_error_and_a_full_disk_is(project, stranger):
-    assert project.call("run", "--suite", f"'{stranger}'", "--filter", "mix/1024", "--launches", "1").code == 0
+    assert project.call("run", "--suite", f"'{stranger}'", "--filter", "mix/1024", "--processes", "1").code == 0
     tool = f"'{TOOL}'"
     reader, writer = os.pipe()
     os.close(reader)
@@ -130,7 +130,7 @@ def test_a_filter_that_matches_nothing(project, stranger):
 
 @pytest.mark.parametrize("arguments, said", [
     (["gate", "--base", "HEAD~1", "--filter", "frist"], "none of 1 benchmarks matches"),
-    (["ab", "--base", "HEAD~1", "--lanes", "native/avx9"], "no suite runs on this platform; available are native"),
+    (["ab", "--base", "HEAD~1", "--platforms", "native/avx9"], "no suite runs on this platform; available are native"),
     (["bisect", "frist", "HEAD~1"], "did you mean 'first'?"),
     (["backfill", "HEAD~1..HEAD", "--filter", "frist"], "none of 1 benchmarks matches"),
 ])
@@ -167,7 +167,7 @@ SLEEPER = "/bin/sh -c \"exec sleep 600\""
 
 @pytest.mark.parametrize("arguments", [["run", "--suite", SLEEPER], ["ab", "--base-suite", SLEEPER, "--head-suite", SLEEPER]])
 def test_the_limit_of_a_launch_holds_for_bare_commands_too(project, arguments):
-    result = project.call(*arguments, "--limit", "1s")
+    result = project.call(*arguments, "--timeout", "1s")
     assert result.code == 5 and "did not end within 1 s (--timeout)" in result.err
     assert "--timeout" in result.err
 
@@ -189,7 +189,7 @@ def test_a_full_disk_keeps_what_had_finished(project, stranger, tmp_path):
     if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", str(small)], capture_output=True).returncode != 0:
         pytest.skip("needs the right to mount a small file system")
     store = small / "x.db"
-    measure = ["run", "--suite", f"'{stranger}'", "--filter", "mix/1024", "--db", str(store), "--launches"]
+    measure = ["run", "--suite", f"'{stranger}'", "--filter", "mix/1024", "--db", str(store), "--processes"]
     try:
         assert project.call(*measure, "1").code == 0
         room = os.statvfs(small)
@@ -239,7 +239,7 @@ def test_an_interrupt_keeps_what_had_finished_and_leaves_no_child(project, sent,
 def test_after_kill_the_store_is_sound_and_the_run_is_partial_at_the_next_start(project):
     scripted.write(project.folder, {"work": 1000})
     stepper = scripted.Stepper(project)
-    measure = ["run", "--launches"]
+    measure = ["run", "--processes"]
     process = project.start(*measure, "500")
     stepper.advance(process, 3)
     process.send_signal(signal.SIGKILL)

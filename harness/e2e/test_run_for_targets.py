@@ -52,7 +52,7 @@ def test_all_suites_may_be_only_for_targets(project: Any) -> None:
 
 def test_options_that_contradict_it_are_refused(project: Any) -> None:
     write_project(project)
-    for options, message in [(["--launches", "3"], "leave out --suite"), (["-f", "other"], "no target or chart uses these benchmarks")]:
+    for options, message in [(["--processes", "3"], "leave out --suite"), (["-f", "other"], "no target or chart uses these benchmarks")]:
         result = project.call("run", "--targets", *options)
         assert result.code == 2 and message in result.err
 

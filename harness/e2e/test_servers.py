@@ -61,7 +61,7 @@ def example(site):
 def test_the_documented_example_measures_work_and_waiting(example):
     """Each of the ten requests computes for 5 ms and sleeps for 10 ms. A busy machine can only add to these times."""
     example.write(habits="works sleeps")
-    result = example.call("run", "--launches", "1", "--json")
+    result = example.call("run", "--processes", "1", "--json")
     assert result.code == 0, result.err
     times = {row["benchmark"]: row["median"] for row in result.json["results"]}
     assert set(times) == {"api/cpu", "api/wall"}
@@ -93,14 +93,14 @@ def test_empty_responses_do_not_count_as_a_speed_up(site):
 
 @pytest.mark.parametrize("habit", ["works-in-thread", "works-in-child"])
 def test_threads_and_children_that_have_exited_count(site, habit):
-    result = site.call("run", "--kind", "server", "--suite", f"{SERVER} {habit}", "--load", LOAD, "--launches", "1", "--json")
+    result = site.call("run", "--kind", "server", "--suite", f"{SERVER} {habit}", "--load", LOAD, "--processes", "1", "--json")
     assert result.code == 0, result.err
     (cpu,) = [row for row in result.json["results"] if row["benchmark"].endswith("/cpu")]
     assert cpu["median"] > 0.8 * 10 * 0.005
 
 
 @pytest.mark.parametrize("habit, more, message", [
-    ("never-listens", ["--limit", "2s"], "the server didn't listen on 127.0.0.1:{port} within 2 s (--timeout)"),
+    ("never-listens", ["--timeout", "2s"], "the server didn't listen on 127.0.0.1:{port} within 2 s (--timeout)"),
     ("ignores-port", [], "and not on the one that swarmperf chose; use {port} in its command"),
     ("daemon", [], "it has to stay in the foreground"),
     ("answers-500", [], "returned error: 500; the server's last output: the database is gone"),
@@ -159,7 +159,7 @@ def test_k6_cannot_hide_errors_behind_a_summary_of_its_own(site, summary, messag
     ("true", [], "the load never connected to the server"),
     ("hey -z 10s http://127.0.0.1:{port}/", [], "replace -z with -n 200"),
     (LOAD, ["--pattern", r"(\d+) requests"], "the pattern finds no number of requests"),
-    (LOAD, ["--ready", "false", "--limit", "1s"], "its ready command didn't succeed within 1 s"),
+    (LOAD, ["--ready", "false", "--timeout", "1s"], "its ready command didn't succeed within 1 s"),
 ])
 def test_a_load_that_measures_nothing_is_refused(site, load, more, message):
     code, said = compare(site, "", *more, load=load)
@@ -178,7 +178,7 @@ pattern = 'sent (\\d+)'
 load.one = "sh -c 'curl -fs http://127.0.0.1:$PORT/ && echo && echo sent 1'"
 load.many = "sh -c 'curl -fs http://127.0.0.1:$PORT/ && echo && echo sent 1000000'"
 """)
-    result = site.call("run", "--launches", "1", "--json")
+    result = site.call("run", "--processes", "1", "--json")
     assert result.code == 0, result.err
     times = {row["benchmark"]: row["median"] for row in result.json["results"]}
     assert set(times) == {"api/one/cpu", "api/one/wall", "api/many/cpu", "api/many/wall"}

@@ -95,9 +95,8 @@ def test_pairing_can_be_chosen_and_is_recorded(project):
     compared = "ab", *scripted.twins(project, {"work": 1000}), "--pairing"
     assert project.call(*compared, "alternate").code == 0
     assert set(rows_of(project.db, "SELECT DISTINCT pairing FROM launch")) == {("alternate",), ("twin",)}, "controls stay twins"
-    for name in "shared", "twin":  # The second is the older name.
-        session = project.call(*compared, name, "--json").json["session"]["id"]
-        assert set(rows_of(project.db, f"SELECT DISTINCT pairing FROM verdict WHERE session = {session}")) == {("twin",)}
+    session = project.call(*compared, "shared", "--json").json["session"]["id"]
+    assert set(rows_of(project.db, f"SELECT DISTINCT pairing FROM verdict WHERE session = {session}")) == {("twin",)}
     assert "twin" not in project.call("ab", "--help").out
     result = project.call(*compared, "lockstep")
     assert result.code == 2 and "does not support this pairing" in result.err

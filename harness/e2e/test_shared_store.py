@@ -346,14 +346,14 @@ def test_each_project_has_its_own_database(server, database, tmp_path, project):
         scripted.write(one.folder, {"work": 100})
         (one.folder / "name").write_text(str(one.folder))
         one.commit("a state")
-    assert project.call("run", "--launches", "2").code == 0
-    for command in ["run", "--launches", "2"], ["gate", "--base", "HEAD~1"]:
+    assert project.call("run", "--processes", "2").code == 0
+    for command in ["run", "--processes", "2"], ["gate", "--base", "HEAD~1"]:
         refused = other.call(*command)
         assert refused.code == 2 and "the results of another project" in refused.err and PASSWORD not in refused.err
         assert len(refused.err.splitlines()) == 1
     assert server.query(database, "SELECT count(*) FROM swarmperf.session") == "1"
     assert "work" in project.call("list").out and other.call("log").code == 0, "to read it is no harm"
-    assert project.call("run", "--launches", "2").code == 0
+    assert project.call("run", "--processes", "2").code == 0
 
 
 @pytest.mark.parametrize("wrong, says", [("password", "password authentication failed"), ("database", "does not exist"), ("host", "")])
@@ -399,12 +399,12 @@ def test_a_teams_first_day(server, tmp_path, project):
         person.environment["SWARMPERF_DB"] = server.address("shop").replace("tester", name)
         scripted.state(person, f"only {name} has this", 1001)
     for name in "ann", "bob":
-        stored = people[name].call("run", "--launches", "2")
+        stored = people[name].call("run", "--processes", "2")
         assert stored.code == 0 and "swarmperf: warning" not in stored.err, stored.err
-    refused = people["carl"].call("run", "--launches", "2")
+    refused = people["carl"].call("run", "--processes", "2")
     assert refused.code == 7 and refused.out == ""
     server.query("shop", refused.err[refused.err.index("GRANT"):])
-    assert people["carl"].call("run", "--launches", "2").code == 0
+    assert people["carl"].call("run", "--processes", "2").code == 0
     assert server.query("shop", "SELECT count(*) FROM swarmperf.session") == "3"
     figures = server.query("shop", re.search(r"^SELECT .*?;", manual, re.DOTALL | re.MULTILINE)[0]).splitlines()
     assert figures and all(float(row.split("|")[-1]) == pytest.approx(1e-6, rel=0.05) for row in figures)
@@ -465,7 +465,7 @@ def test_benchmarks_cannot_see_the_password(server, database, tmp_path):
     script = tmp_path / "look.sh"
     script.write_text('#!/bin/sh\necho "$SWARMPERF_DB$PGPASSWORD$PGPASSFILE$PGSERVICEFILE" >> "$(dirname "$0")/seen"\n')
     script.chmod(0o755)
-    proc = call("run", "--suite", script, "--kind", "command", "--launches", "2", "--quiet", cache=tmp_path, SWARMPERF_DB=server.address(database),
+    proc = call("run", "--suite", script, "--kind", "command", "--processes", "2", "--quiet", cache=tmp_path, SWARMPERF_DB=server.address(database),
                 SWARMPERF_LOCK=str(tmp_path / "lock"), PGPASSWORD=PASSWORD, PGPASSFILE="/nowhere", PGSERVICEFILE="/nowhere")
     assert proc.returncode == 0, proc.stderr
     assert (tmp_path / "seen").read_text().strip() == ""

@@ -136,7 +136,7 @@ def test_private_folders_are_short_enough_for_sockets_and_keep_tool_caches(their
     theirs.environment.update(TMPDIR=str(long), XDG_CACHE_HOME=str(cache))
     theirs.environment.pop("GOCACHE", None)
     theirs.write(work_dot_sh='printf "%s\\n" "$TMPDIR" "$XDG_CACHE_HOME" "$GOCACHE" "$(realpath "$TMPDIR")" > seen')
-    assert theirs.call("run", "--kind", "command", "--suite", "sh work.sh", "--launches", "1").code == 0
+    assert theirs.call("run", "--kind", "command", "--suite", "sh work.sh", "--processes", "1").code == 0
     temporary, own_cache, go_cache, real = (theirs.folder / "seen").read_text().splitlines()
     assert len(temporary) < 25 and real.startswith(str(long)) and own_cache != str(cache) and go_cache == str(cache / "go-build")
     assert not os.path.lexists(temporary) and not list(long.iterdir())

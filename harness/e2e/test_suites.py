@@ -27,7 +27,7 @@ def test_two_commands_are_compared_without_a_bench_toml(project):
     (project.folder / "bench.toml").unlink()
     result = project.call("ab", "--kind", "command", "sleep 0.01", "sleep 0.03", "--json", "-q")
     assert result.code == 0 and result.verdicts() == {"sleep 0.01 -> sleep 0.03": "slower"}, result.err
-    result = project.call("run", "--suite", "sleep 0.01", "--kind", "command", "--launches", "2", "--json", "-q")
+    result = project.call("run", "--suite", "sleep 0.01", "--kind", "command", "--processes", "2", "--json", "-q")
     assert [r["benchmark"] for r in result.json["results"]] == ["sleep 0.01"], result.err
     assert "give its kind" in project.call("run", "--suite", "sleep 0.01").err
 
@@ -36,7 +36,7 @@ def test_two_commands_are_compared_without_a_bench_toml(project):
 def test_a_project_may_use_other_benchmark_tools(project, kind):
     tool = ROOT / "harness/formats/adapters/fixture/tool.py"
     project.write(bench_dot_toml=f'schema = 1\n[[suite]]\nname = "tool"\nkind = "{kind}"\ncommand = "{sys.executable} {tool} {kind}"\n')
-    result = project.call("run", "--launches", "2", "--json", "-q")
+    result = project.call("run", "--processes", "2", "--json", "-q")
     assert result.code == 0 and len({r["benchmark"] for r in result.json["results"]}) == 3, result.err
     assert sorted(r["median"] for r in result.json["results"] if r["metric"] == "time") == pytest.approx([400e-9, 900e-9, 40e-6])
 
@@ -55,5 +55,5 @@ def test_a_failing_suite_does_not_stop_bisect_or_backfill(project):
     assert result.err.count("left out  suite broken") >= 1 and "it wants a file" in result.err
     result = project.call("bisect", "absent", commits[0])
     assert result.code == 5 and "no suite that can be listed has absent" in result.err, result.err
-    result = project.call("backfill", f"{commits[0]}..HEAD", "--launches", "2")
+    result = project.call("backfill", f"{commits[0]}..HEAD", "--processes", "2")
     assert result.code == 0 and "3 commits measured" in result.out and "it wants a file" in result.out, result.err

@@ -177,7 +177,7 @@ def test_tests_whose_files_are_not_known_are_an_error(place):
 
 
 def test_tests_that_hang_end_with_the_limit(place):
-    result = place.evaluate("gold", "--limit", "1s", "--json", tests="sleep 3600")
+    result = place.evaluate("gold", "--timeout", "1s", "--json", tests="sleep 3600")
     assert set(resolutions(result).values()) == {"error"} and result.code == 5
 
 

@@ -40,7 +40,7 @@ def test_a_gate_that_finds_a_cause(project: Any, refused: list[str]) -> None:
 def test_a_run(project: Any) -> None:
     for command in tomllib.loads(BENCH_TOML)["build"]["commands"]:
         subprocess.run(command, shell=True, cwd=project.folder, check=True)
-    assert len(project.call("run", "--launches", "2", "--json").json["results"]) == 2
+    assert len(project.call("run", "--processes", "2", "--json").json["results"]) == 2
 
 
 def test_a_comparison_of_servers(site: Any) -> None:  # noqa: F811

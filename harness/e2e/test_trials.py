@@ -8,7 +8,7 @@ import subprocess
 import sys
 
 import pytest
-from conftest import ONE_PAIR
+from conftest import ONE_PAIR, why_skipped
 
 pytestmark = pytest.mark.extended
 
@@ -129,7 +129,7 @@ def test_a_setting_that_only_reaches_the_linker_of_go_is_measured(theirs, change
     commit(theirs, GO | {"shop.go": go_library("100 * len(mode)", 'var mode = "fast"'), "shop_test.go": GO_BENCHMARK})
     commit(theirs, change)
     result = gate(theirs, *ONE_PAIR, "--filter", "Total")
-    assert [row["reason"] for row in result.json["results"]] == [None], result.err
+    assert [why_skipped(row) for row in result.json["results"]] == [None], result.err
 
 
 @pytest.mark.parametrize("script, kept, more", [
@@ -245,7 +245,8 @@ func BenchmarkSizes(b *testing.B) {
 def test_a_benchmark_that_allocates_more_gets_a_long_pair(theirs, clocked):
     commit(theirs, GO | {"shop.go": go_library(64), "shop_test.go": MANY_SIZES})
     commit(theirs, {"shop.go": go_library(640)})
-    result = gate(theirs, "--all", "--fail-on", "slower", "--metrics", "time,allocations", "--explain")
+    theirs.shares_machine = True
+    result = theirs.call("gate", "--base", "HEAD~1", "--layout", "as-built", "--all", "--metrics", "time,allocations", "--explain")
     assert re.findall(r"(BenchmarkSizes/\d+): [^\n\"]*1 long", result.out + result.err) == ["BenchmarkSizes/1"], result.out + result.err
 
 
@@ -267,4 +268,4 @@ def test_a_suite_that_takes_iterations_gets_a_whole_trial_however_many_files_it_
     for file, reason in ("other.txt", "unchanged code"), ("late.txt", None):
         commit(theirs, {file: "new"})
         result = gate(theirs, *ONE_PAIR)
-        assert [row["reason"] for row in result.json.get("results", [])] == [reason], result.out + result.err
+        assert [why_skipped(row) for row in result.json.get("results", [])] == [reason], result.out + result.err

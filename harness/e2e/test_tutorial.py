@@ -20,7 +20,7 @@ def test_the_tutorial_does_what_it_shows(tmp_path, quick_tool):
     project.shares_machine = True
     judged = project.call("gate", "--budget", "1s", "--json")
     rows = {row["benchmark"]: row for row in judged.json["results"]}
-    assert rows["BM_LongestLine"]["verdict"] == "same" and rows["BM_LongestLine"]["reason"] == "unchanged code", judged.err
+    assert rows["BM_LongestLine"]["verdict"] == "same" and rows["BM_LongestLine"]["unmeasured"] == "unchanged code", judged.err
     assert rows["BM_CountWords"]["verdict"] in ("slower", "unsure")  # unsure if time ran out
     for command in re.findall(r"^    \$ swarmperf ((?:profile|bisect) .*)", page, flags=re.MULTILINE):
         result = project.call(*command.split(), "--budget", "1s")

@@ -8,7 +8,7 @@ import subprocess
 
 import pytest
 import scripted
-from conftest import ONE_PAIR
+from conftest import ONE_PAIR, why_skipped
 
 pytestmark = pytest.mark.extended
 
@@ -109,7 +109,7 @@ def test_a_change_that_no_benchmark_runs_is_not_measured(linked):
     linked.commit("change what nobody calls")
     result, rows = gate(linked)
     assert result.code == 0, result.err
-    assert {(row["verdict"], row["reason"], row["pairs"]) for row in rows.values()} == {("same", "unchanged code", 0)}
+    assert {(row["verdict"], why_skipped(row), row["pairs"]) for row in rows.values()} == {("same", "unchanged code", 0)}
     assert "3 of 3 benchmarks run unchanged code\n" in linked.call("gate", "--base", "HEAD~1", "--head", "HEAD").out
 
 
@@ -129,13 +129,11 @@ int print(int n) { int h = n < 0 ? refuse(n) : 1; for (int i = 0; i < 500; ++i) 
 """
 
 
-# The first edit reaches no benchmark. The second edits a function that all benchmarks can reach, but a coverage probe shows that it never runs.
-@pytest.mark.parametrize("edit", [{"README": "more\n"}, {"parse.cpp": BRANCHED.replace("x * 3", "x * 5 + 1")}])
-def test_a_change_that_no_benchmark_runs_does_not_wait_for_the_machine(linked, edit):
+def test_a_change_that_reaches_no_benchmark_does_not_wait_for_the_machine(linked):
     linked.write(**{"parse.cpp": BRANCHED})
     linked.commit("conditions")
-    linked.write(**edit)
-    linked.commit("change what no benchmark runs")
+    linked.write(README="more\n")
+    linked.commit("change what no benchmark reaches")
     queue = linked.folder.parent / "lock.d"
     queue.mkdir(exist_ok=True)
     with (queue / "000000001").open("w") as entry:  # another process has exclusive use of the machine
@@ -159,7 +157,7 @@ def test_a_benchmark_that_enters_no_changed_function_is_not_measured(linked, edi
     linked.write(**{"parse.cpp": edited})
     linked.commit("change some functions")
     result, rows = gate(linked, rules=WIDE)
-    assert sorted(name for name, row in rows.items() if row["reason"] is None) == measured, result.out
+    assert sorted(name for name, row in rows.items() if why_skipped(row) is None) == measured, result.out
     assert all((row["pairs"] > 0) == (name in measured) for name, row in rows.items())
     assert not list(linked.folder.parent.glob("cache/**/*.trapped-*"))
 
@@ -198,7 +196,7 @@ def test_code_that_may_run_in_a_child_process_is_measured(linked):
     linked.write(**{"parse.cpp": forking.replace("x * 3", "x * 5 + 1")})
     linked.commit("change what that process runs")
     _, rows = gate(linked)
-    assert {name: row["reason"] for name, row in rows.items()} == {"BM_parse/100": None, "BM_parse/1000": None, "BM_print": "unchanged code"}
+    assert {name: why_skipped(row) for name, row in rows.items()} == {"BM_parse/100": None, "BM_parse/1000": None, "BM_print": "unchanged code"}
 
 
 def test_removing_a_constructor_measures_the_readers_of_its_variable(linked):
@@ -209,7 +207,7 @@ def test_removing_a_constructor_measures_the_readers_of_its_variable(linked):
     linked.write(**{"parse.cpp": tuned.replace(constructor, "")})
     linked.commit("each one")
     _, rows = gate(linked)
-    assert {name for name, row in rows.items() if row["reason"] == "unchanged code"} == {"BM_print"}
+    assert {name for name, row in rows.items() if why_skipped(row) == "unchanged code"} == {"BM_print"}
 
 
 def test_a_measured_benchmark_lists_the_changed_function(linked):
@@ -218,8 +216,8 @@ def test_a_measured_benchmark_lists_the_changed_function(linked):
                                                "__attribute__((noinline)) int digit(int n) { volatile int x = n; return x % 7; }")})
     linked.commit("digit is slower")
     result, rows = gate(linked, rules=())
-    assert rows["BM_print"]["reason"] == "unchanged code"
-    assert rows["BM_parse/1000"]["reason"] is None and "digit" in rows["BM_parse/1000"]["changed_functions"]
+    assert why_skipped(rows["BM_print"]) == "unchanged code"
+    assert why_skipped(rows["BM_parse/1000"]) is None and "digit" in rows["BM_parse/1000"]["changed_functions"]
     assert rows["BM_parse/1000"]["verdict"] == "slower"
     assert result.code == 1
 
@@ -258,7 +256,7 @@ def test_the_all_flag_measures_unchanged_benchmarks(linked):
 def test_a_profile_begins_with_the_changed_functions(linked):
     linked.write(**{"parse.cpp": PARSE.replace("return n % 10;", "return n % 11;")})
     linked.commit("another digit")
-    arguments = ("profile", "BM_parse/1000", "--base", "HEAD~1", "--head", "HEAD", "--launches", "1")
+    arguments = ("profile", "BM_parse/1000", "--base", "HEAD~1", "--head", "HEAD", "--processes", "1")
     result = linked.call(*arguments)
     assert result.code == 0, result.err
     assert any(line.startswith("changed  ") and "parse" in line for line in result.out.splitlines()[:4]), result.out
@@ -277,7 +275,7 @@ BENCHMARK_MAIN();"""
     linked.write(**{"parse.cpp": PARSE.replace("n + 1", "n + 2")})
     linked.commit("change what nobody calls")
     _, rows = gate(linked)
-    assert {name: row["reason"] for name, row in rows.items()} == dict.fromkeys(
+    assert {name: why_skipped(row) for name, row in rows.items()} == dict.fromkeys(
         ["BM_parse/100", "BM_parse/1000", "BM_print", "Fix/print", "renamed"], "unchanged code")
 
 
@@ -295,7 +293,7 @@ command = "sh web/suite.sh"
     (linked.folder / "web/code.wasm").write_text("other code")
     linked.commit("its module changes")
     _, rows = gate(linked)
-    assert {name: row["reason"] for name, row in rows.items()} == {
+    assert {name: why_skipped(row) for name, row in rows.items()} == {
         "BM_parse/100": "unchanged code", "BM_parse/1000": "unchanged code", "BM_print": "unchanged code", "web": None}
 
 
@@ -344,7 +342,7 @@ def test_builds_that_prevent_skipping(linked, rules, command, why):
     linked.write(**{"parse.cpp": PARSE.replace("return n % 10;", "return n % 12;")})
     linked.commit("another digit")
     result, rows = gate(linked, "--filter", "BM_print")
-    assert rows["BM_print"]["reason"] is None, result.err
+    assert why_skipped(rows["BM_print"]) is None, result.err
     assert any(f["code"] == "N050" and why in f["text"] for f in result.json["findings"]), result.json["findings"]
 
 
@@ -355,7 +353,7 @@ def test_a_run_stores_the_hash_of_its_code(linked, tmp_path):
 
     subprocess.run(["ninja", "bench"], cwd=linked.folder, check=True, capture_output=True)
     for change in ("n + 2", "n + 3"):
-        assert linked.call("run", "-f", "BM_print", "--launches", "1").code == 0
+        assert linked.call("run", "-f", "BM_print", "--processes", "1").code == 0
         linked.write(**{"parse.cpp": PARSE.replace("n + 1", change)})
         subprocess.run(["ninja", "bench"], cwd=linked.folder, check=True, capture_output=True, env=dict(os.environ, CXXFLAGS=""))
     kept = codes(linked.db)
@@ -392,7 +390,7 @@ def test_a_go_program_is_compared_by_its_functions(project):
         project.write(**files)
         project.commit(subject)
         result, rows = gate(project, *AS_BUILT)
-        assert {name for name, row in rows.items() if row["reason"] is None} == measured, (subject, result.err, result.json["findings"])
+        assert {name for name, row in rows.items() if why_skipped(row) is None} == measured, (subject, result.err, result.json["findings"])
         project.git("revert", "--no-edit", "HEAD")
 
 
@@ -411,7 +409,7 @@ def test_a_rust_program_is_compared_without_its_line_numbers(project):
         project.write(**{"work.rs": edited})
         project.commit("an edit")
         result, rows = gate(project)
-        assert [row["reason"] for row in rows.values()] == [reason], (result.err, result.json["findings"])
+        assert [why_skipped(row) for row in rows.values()] == [reason], (result.err, result.json["findings"])
 
 
 @pytest.mark.skipif(not (shutil.which("cargo") and shutil.which("ld.lld")), reason="not installed: cargo, lld")
@@ -427,4 +425,4 @@ def test_a_rust_program_from_two_builds_ago_still_gets_its_layouts(project):
         project.commit("an edit")
         result, rows = gate(project)
         assert "W113" not in result.out and "out of date" not in result.err, result.out + result.err
-    assert rows["work"]["reason"] == "unchanged code"
+    assert why_skipped(rows["work"]) == "unchanged code"

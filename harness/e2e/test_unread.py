@@ -5,6 +5,7 @@ import subprocess
 import sys
 
 import pytest
+from conftest import why_skipped
 from test_unchanged import BENCH, NINJA, PARSE, SHORT_TRIALS, TOML, gate
 
 pytestmark = pytest.mark.extended
@@ -37,7 +38,7 @@ def measured_after(project, files):
     print(result.err, result.out)  # pytest shows this if the test fails.
     # If a benchmark's input is edited and the first comparison passes in time, a second one with equal inputs gives the result.
     reasons = [finding["text"] for finding in result.json["findings"] if finding["code"] in ("N050", "W134")]
-    return {name.split("::")[-1] for name, row in rows.items() if row["reason"] != "unchanged code"}, reasons
+    return {name.split("::")[-1] for name, row in rows.items() if why_skipped(row) != "unchanged code"}, reasons
 
 
 def test_data_files_affect_the_benchmarks_that_open_or_list_them(project):
@@ -95,7 +96,7 @@ def test_a_benchmark_is_measured_for_any_way_of_touching_a_changed_file(project)
     project.write(**{"new": "", "empty": "full", "folder/b": "", "absent/file": "", "settings": "2", "README.md": ""})
     project.commit("change each of them")
     result, rows = gate(project, rules=())
-    assert {name for name, row in rows.items() if row["reason"] is None} == set(PROBES) - {"nothing"}
+    assert {name for name, row in rows.items() if why_skipped(row) is None} == set(PROBES) - {"nothing"}
     users = {file["path"]: file["benchmarks"] for file in result.json["changed_files"]}
     assert users == {"new": ["exists"], "empty": ["size"], "tool": ["mode"], "link": ["link"], "folder/b": ["listing"],
                      "absent/file": ["failed_open"], "settings": ["child"], "README.md": []}
@@ -140,7 +141,7 @@ def test_without_ptrace_everything_is_measured_and_python_gets_no_verdict(projec
     project.commit("a number")
     project.write(README="")
     answer = json.loads(call("gate", "--base", "HEAD", "--json").stdout)
-    assert answer["exit"] == 0 and answer["results"][0]["reason"] is None and "W115" in {finding["code"] for finding in answer["findings"]}
+    assert answer["exit"] == 0 and why_skipped(answer["results"][0]) is None and "W115" in {finding["code"] for finding in answer["findings"]}
     project.write(**{"one.py": "print('METRIC one=1.0')\n"})
     refused = call("gate", "--base", "HEAD")
     assert refused.returncode == 3 and "ptrace" in refused.stderr and "one.py" in refused.stderr

@@ -38,7 +38,8 @@ BUILDS = [
 
 
 def settings(build, command="echo METRIC size=1"):
-    return f"schema = 1\n[build]\ncommands = [{json.dumps(build)}]\n[[suite]]\nname = 'work'\nkind = 'metric'\ncommand = '{command}'\nbetter = 'less'\nexact = true\n"
+    return (f"schema = 1\n[build]\ncommands = [{json.dumps(build)}]\n[[suite]]\nname = 'work'\nkind = 'metric'\ncommand = '{command}'\n"
+            "better = 'less'\nexact = true\n")
 
 
 def log_compilers(project):

@@ -15,7 +15,7 @@ def measure(project, stranger, *more):
 
 
 def test_run_stores_every_launch_and_shows_their_median(project, stranger):
-    result = measure(project, stranger, "--launches", "3", "--json")
+    result = measure(project, stranger, "--processes", "3", "--json")
     assert result.code == 0, result.err
     rows = {r["benchmark"]: r for r in result.json["results"]}
     assert set(rows) == {"mix/1024", "mix/4096", "mix/16384"}
@@ -29,13 +29,13 @@ def test_run_stores_every_launch_and_shows_their_median(project, stranger):
 
 def test_too_few_launches_for_an_interval_are_said(project, stranger):
     said = "too few processes for a 95 % interval"
-    assert said in measure(project, stranger, "--launches", "1").out
-    assert said not in measure(project, stranger, "--launches", "6").out
+    assert said in measure(project, stranger, "--processes", "1").out
+    assert said not in measure(project, stranger, "--processes", "6").out
 
 
 def test_compare_reads_runs_and_files_and_says_what_they_cannot_prove(project, stranger, tmp_path):
     for _ in range(2):
-        assert measure(project, stranger, "--launches", "2").code == 0
+        assert measure(project, stranger, "--processes", "2").code == 0
     result = project.call("compare", "--json")
     assert result.code == 0, result.err
     assert result.json["interleaved"] is False and result.json["findings"][0]["code"] == "W201"
@@ -60,7 +60,7 @@ def test_what_is_on_demand_runs_only_when_asked_for(project):
         assert result.code == 0, result.err
         return {row["benchmark"] for row in result.json["results"]}
 
-    run = ("run", "--launches", "1")
+    run = ("run", "--processes", "1")
     assert benchmarks("list") == {"quick", "huge"}
     assert benchmarks(*run) == {"quick"}
     assert benchmarks(*run, "--filter", "!slow") == {"quick"}
@@ -127,7 +127,7 @@ def test_commits_need_no_suite_in_the_bench_toml_here(project):
     project.write(bench_dot_toml="schema = 1\n")
     result = project.call("ab", base, head, "--json", "-q")
     assert result.code == 0 and result.verdicts() == {"work": "slower"}, result.err
-    assert project.call("backfill", f"{base}..{head}", "--launches", "1").code == 0
+    assert project.call("backfill", f"{base}..{head}", "--processes", "1").code == 0
     refused = project.call("ab", base)
     assert refused.code == 2 and "there is no [[suite]]" in refused.err, refused.err
 
@@ -135,7 +135,7 @@ def test_commits_need_no_suite_in_the_bench_toml_here(project):
 def test_a_command_timed_as_a_process(project):
     project.write(bench_dot_toml='schema = 1\n[[suite]]\nname = "startup/true"\nkind = "command"\ncommand = "/bin/true"\n'
                                  '[[suite]]\nname = "startup/false"\nkind = "command"\ncommand = "/bin/false"\n')
-    result = project.call("run", "--launches", "2", "--json")
+    result = project.call("run", "--processes", "2", "--json")
     assert result.code == 5
     assert [r["benchmark"] for r in result.json["results"]] == ["startup/true"]
     assert result.json["results"][0]["lane"] == "process" and result.json["results"][0]["clock"] == "wall"
@@ -147,7 +147,7 @@ def test_the_clock_that_a_command_is_given_now_is_shown(project):
     for clock in ("wall", "cpu", "wall"):
         project.write(bench_dot_toml='schema = 1\n[[suite]]\nname = "startup/true"\nkind = "command"\ncommand = "/bin/true"\n'
                                      f'clock = "{clock}"\n')
-        assert [r["clock"] for r in project.call("run", "--launches", "2", "--json").json["results"]] == [clock]
+        assert [r["clock"] for r in project.call("run", "--processes", "2", "--json").json["results"]] == [clock]
         compared = project.call("compare", "@last", "@last", "--json").json
         assert sorted(r["metric"] for r in compared["results"]) == ["memory", "time"] and compared["only_base"] == []
         with sqlite3.connect(project.db) as store:
@@ -156,13 +156,13 @@ def test_the_clock_that_a_command_is_given_now_is_shown(project):
 
 def test_a_seed_of_0_is_one(project):
     scripted.write(project.folder, {"work": 1000})
-    assert project.call("run", "--launches", "1", "--seed", "0").code == 0
+    assert project.call("run", "--processes", "1", "--seed", "0").code == 0
     with sqlite3.connect(project.db) as store:
         assert store.execute("SELECT seed FROM session").fetchall() == [(0,)]
 
 
 def test_a_report_needs_nothing_but_the_program(project, stranger):
-    assert measure(project, stranger, "--launches", "1").code == 0
+    assert measure(project, stranger, "--processes", "1").code == 0
     project.environment |= {"SWARMPERF_REPORTS": "/moved away", "SWARMPERF_PYTHON": "/nonexistent"}
     assert project.call("report").code == 0
     result = project.call("report", "--figures", "figures")
@@ -206,7 +206,7 @@ def test_every_table_fits_the_terminal(project):
         f'[[target]]\nid = "a"\ntitle = "a long title of a target that needs room"\ntarget = "< 1 ns"\nbenchmark = "{name}"\n'
         '[[target]]\nid = "b"\ntitle = "b"\ntarget = "< 1 s"\nmissing = "a reason that is so long that it needs more than one line on a screen"\n')
     project.commit("Add targets")
-    commands = [("run", "--launches", "2"), ("list",), ("ab", "--base", base, "--all"), ("compare", "@last", "@last"), ("log",),
+    commands = [("run", "--processes", "2"), ("list",), ("ab", "--base", base, "--all"), ("compare", "@last", "@last"), ("log",),
                 ("regressions",), ("targets",), ("doctor",)]
     assert project.call("gate", "--base", base, "-q").code == 1
     for width in (80, 120):
@@ -220,12 +220,12 @@ def test_every_table_fits_the_terminal(project):
 
 
 def test_a_command_keeps_its_older_names(project):
-    texts = {project.call(name, "--help").out for name in ("targets", "target", "budget")}
+    texts = {project.call(name, "--help").out for name in ("targets", "target")}
     assert len(texts) == 1 and "--check" in texts.pop()
 
 
 def test_log_lists_what_other_verbs_take(project, stranger, tmp_path):
-    measure(project, stranger, "--launches", "1")
+    measure(project, stranger, "--processes", "1")
     measured = project.call("ab", *scripted.twins(project, {"work": 1000}), "--json").json
     rows = project.call("log", "--json").json["results"]
     assert [(r["session"], r["kind"], r["state"]) for r in rows] == [(1, "run", "done"), (2, "ab", "done")]
@@ -242,14 +242,14 @@ def test_log_lists_what_other_verbs_take(project, stranger, tmp_path):
 
 
 def test_every_lane_asked_for_must_exist(project, stranger):
-    result = project.call("run", "--suite", f"'{stranger}'", "--lanes", "node/simd")
+    result = project.call("run", "--suite", f"'{stranger}'", "--platforms", "node/simd")
     assert result.code == 2 and "available are native" in result.err
-    globbed = project.call("list", "--suite", f"'{stranger}'", "--lanes", "nat*", "--json")
+    globbed = project.call("list", "--suite", f"'{stranger}'", "--platforms", "nat*", "--json")
     assert globbed.code == 0 and {row["lane"] for row in globbed.json["results"]} == {"native"}
 
 
 def test_report_is_one_file_that_names_what_was_measured(project, stranger, tmp_path):
-    assert measure(project, stranger, "--launches", "2").code == 0
+    assert measure(project, stranger, "--processes", "2").code == 0
     out = tmp_path / "a report.html"
     result = project.call("report", "--out", str(out))
     assert result.code == 0, result.err

@@ -11,7 +11,7 @@ def start(project):
     """Returns a run that is under way, and the stepper that holds it."""
     scripted.write(project.folder, {"a": 100, "b": 200})
     stepper = scripted.Stepper(project)
-    run = project.start("run", "--launches", "6")
+    run = project.start("run", "--processes", "6")
     stepper.advance(run, 1)
     return run, stepper
 

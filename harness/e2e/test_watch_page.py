@@ -48,7 +48,7 @@ def test_the_page_shows_the_newest_session_and_the_status_of_running_agents(proj
     assert "agents.json is not there" in state(port)["agents"]["missing"]
 
     scripted.write(project.folder, {"a": 100, "<b>": 200})
-    assert project.call("run", "--launches", "6").code == 0
+    assert project.call("run", "--processes", "6").code == 0
     shown = facts(port)
     assert shown["live"]["steps"][0][1] == "done" and shown["live"]["share"] is None
     assert {row[0][0] for table in shown["tables"] if table["id"] == "values" for row in table["rows"]} == {"a", "<b>"}
@@ -71,7 +71,7 @@ def test_the_page_shows_the_newest_session_and_the_status_of_running_agents(proj
 def test_the_page_shows_the_newest_session_even_if_it_was_stopped(project, port):
     scripted.write(project.folder, {"a": 100})
     for _ in range(2):
-        assert project.call("run", "--launches", "2").code == 0
+        assert project.call("run", "--processes", "2").code == 0
     with sqlite3.connect(project.db) as store:
         store.execute("UPDATE session SET state = 'partial' WHERE id = 2")
     assert facts(port)["environment"][0][1][0] == ["number", "2"]

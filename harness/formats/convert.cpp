@@ -14,28 +14,15 @@ namespace harness {
 
 std::optional<std::int64_t> parse_time(const std::string& text) {
   std::tm moment{};
-  int read = 0;
-  if (std::sscanf(text.c_str(), "%4d-%2d-%2d%*1[T ]%2d:%2d:%2d%n", &moment.tm_year, &moment.tm_mon, &moment.tm_mday,
-                  &moment.tm_hour, &moment.tm_min, &moment.tm_sec, &read) != 6)
-    return std::nullopt;
-  if (moment.tm_year < 1970 || moment.tm_year > 2200) return std::nullopt;
-  moment.tm_year -= 1900;
-  moment.tm_mon -= 1;
-  std::int64_t ns = 0;
-  std::size_t at = std::size_t(read);
-  if (at < text.size() && (text[at] == '.' || text[at] == ',')) {
-    std::int64_t unit = 100'000'000;
-    for (++at; at < text.size() && text[at] >= '0' && text[at] <= '9'; ++at, unit /= 10) ns += unit * (text[at] - '0');
+  const char* rest = strptime(text.c_str(), text.find('T') == 10 ? "%FT%T" : "%F %T", &moment);
+  if (rest == nullptr || moment.tm_year < 70 || moment.tm_year > 300) return std::nullopt;
+  std::int64_t ns = 0, unit = 100'000'000;
+  if (*rest == '.' || *rest == ',') {
+    for (++rest; *rest >= '0' && *rest <= '9'; ++rest, unit /= 10) ns += unit * (*rest - '0');
   }
-  std::int64_t offset_s = 0;
-  if (at < text.size() && (text[at] == '+' || text[at] == '-')) {
-    int hours = 0, minutes = 0;
-    const std::string zone = text.substr(at + 1);
-    if (std::sscanf(zone.c_str(), "%2d:%2d", &hours, &minutes) < 1) return std::nullopt;
-    if (zone.size() == 4 && zone[2] != ':') minutes = std::atoi(zone.substr(2).c_str());
-    offset_s = (text[at] == '-' ? -1 : 1) * (hours * 3600 + minutes * 60);
-  }
-  return (std::int64_t(timegm(&moment)) - offset_s) * 1'000'000'000 + ns;
+  std::tm zone{};
+  if ((*rest == '+' || *rest == '-') && strptime(rest, "%z", &zone) == nullptr) return std::nullopt;
+  return (std::int64_t(timegm(&moment)) - zone.tm_gmtoff) * 1'000'000'000 + ns;
 }
 
 Record import_record(const std::string& label, const std::string& machine_class) {

@@ -1,12 +1,12 @@
 #include "harness/formats/csv_table.h"
 
 #include <fmt/format.h>
+#include <utf8.h>
 
 #include <algorithm>
 
 #include "harness/formats/format.h"
 #include "harness/formats/limits.h"
-#include "harness/text/utf8.h"
 
 namespace harness {
 namespace {
@@ -58,15 +58,6 @@ bool has_all(std::string_view line, char separator, const std::vector<std::strin
   });
 }
 
-void check_utf8(const std::string& field, std::size_t line) {
-  for (std::string_view rest = field; !rest.empty();) {
-    const Character c = first_character(rest);
-    if (c.code == 0xFFFD && rest.substr(0, 3) != "\xEF\xBF\xBD")
-      refuse(line, "the text is not valid UTF-8; convert the file to UTF-8");
-    rest.remove_prefix(c.bytes);
-  }
-}
-
 }  // namespace
 
 CsvStart csv_start(std::string_view text, const std::vector<std::string>& columns) {
@@ -116,7 +107,7 @@ void read_csv(std::string_view text, const CsvStart& start, const std::function<
         field.erase(0, field.find_first_not_of(' '));  // typed around it; what belongs to the field is quoted
         field.erase(field.find_last_not_of(' ') + 1);
       }
-      check_utf8(field, line);
+      if (!utf8::is_valid(field)) refuse(line, "the text is not valid UTF-8; convert the file to UTF-8");
       current.fields.push_back(std::move(field));
       if (at < text.size() && text[at] == separator) {
         if (current.fields.size() == most_columns)

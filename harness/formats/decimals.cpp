@@ -128,6 +128,17 @@ std::string Decimals::guessed() const {
   return separator_ == ';' && !has_evidence ? doubtful_ : "";
 }
 
+std::string Decimals::without_thousands_separators(const std::string& text) const {
+  ParsedNumber parsed = parse_number_form(text);
+  if (parsed.form != NumberForm::ambiguous) return parsed.form == NumberForm::whole ? parsed.text : text;
+  const std::size_t mark = parsed.separator_index;
+  const bool is_usual_decimal_mark = point_and_comma[mark] == (separator_ == ';' ? ',' : '.');
+  const bool parts_thousands = part_thousands_[mark] || are_decimal_[1 - mark] || !is_usual_decimal_mark;
+  if (are_decimal_[mark] || !parts_thousands) return text;
+  std::erase(parsed.text, point_and_comma[mark]);
+  return parsed.text;
+}
+
 std::string unmistakable(std::string number) {
   if (parse_number_form(number).form == NumberForm::ambiguous) number += '0';
   return number;

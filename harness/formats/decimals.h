@@ -19,6 +19,8 @@ class Decimals {
   // Returns the number with a decimal point and no thousands separators. Other text is returned unchanged. Throws
   // BadFormat if the number is ambiguous, such as 1.170 in a file that also has 900.
   std::string with_point(const std::string& text, const std::string& group = "") const;
+  // For a column of whole numbers. Returns other text unchanged, such as 1.000 in a file with decimal points.
+  std::string without_thousands_separators(const std::string& text) const;
   // Returns the first number whose separator was assumed to be a decimal separator without any evidence in the file, or
   // "". Such guesses are reported only for semicolon-separated files.
   std::string guessed() const;

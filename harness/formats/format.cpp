@@ -12,7 +12,6 @@
 #include "harness/formats/json_records.h"
 #include "harness/formats/limits.h"
 #include "harness/formats/lookalike_names.h"
-#include "harness/formats/text_decoding.h"
 #include "harness/formats/unsupported_exports.h"
 #include "harness/model/notices.h"
 
@@ -113,8 +112,9 @@ std::vector<Record> read_records(const std::string& path, const std::string& nam
   bool is_converted = false;
   std::error_code none;
   if (!std::filesystem::is_directory(path, none)) {
-    input.text = read_input_file(path);
-    is_converted = make_utf8(input.text);
+    DecodedText decoded = read_input_file(path);
+    input.text = std::move(decoded.text);
+    is_converted = decoded.was_windows_1252;
     if (input.text.find_first_not_of(" \t\r\n") == std::string::npos) throw BadFormat("the file is empty");
     check_nesting(input.text);
   }

@@ -249,6 +249,9 @@ TEST_F(Formats, CsvCellsMayHaveWhatPeopleAndPandasAdd) {
   EXPECT_THAT(refusal("benchmark,iterations,value\nx,1.000,1.5\n"),
               HasSubstr("iterations '1.000': expected a whole number"))
       << "it may be a thousand";
+  for (const char* text : {"benchmark,iterations,value\nx,\"1,000\",1.5\n", "benchmark;iterations;value\nx;1.000;1,5\n",
+                           "benchmark;iterations;value\nx;1 000;2\n"})
+    EXPECT_EQ(first(read(text)[0].launches[0]).iterations, 1000) << text;
 }
 
 TEST_F(Formats, LaunchesAsJsonAreTheSameAsCsv) {
@@ -519,7 +522,7 @@ TEST_F(Formats, JUnitAndSarifSayWhatFailsAndWhere) {
   const std::string junit = export_format("junit").write({r});
   EXPECT_THAT(junit, HasSubstr("tests=\"2\" failures=\"1\" errors=\"0\" skipped=\"0\""));
   EXPECT_THAT(junit, HasSubstr("name=\"a&lt;\uFFFD&amp;&quot;\">"));
-  EXPECT_THAT(junit, HasSubstr(">slower +10 % [-100.0 %, inf]&#10;a.cpp:3</failure>"));
+  EXPECT_THAT(junit, HasSubstr(">slower +10 % [-100.0 %, inf]\na.cpp:3</failure>"));
   EXPECT_THAT(junit, HasSubstr("<failure type=\"slower\" message=\"slower +10 %"));
   const auto sarif = nlohmann::json::parse(export_format("sarif").write({r}));
   const auto& results = sarif["runs"][0]["results"];

@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <map>
+#include <pugixml.hpp>
 #include <set>
+#include <sstream>
 
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
@@ -22,28 +24,19 @@ struct Case {
 };
 
 // XML 1.0 has no way to write most control characters; and a name is not to look like another.
-std::string xml(std::string_view text) {
+std::string writable_in_xml(std::string_view text) {
   std::string out;
   while (!text.empty()) {
     const Character c = first_character(text);
-    if (c.code == '&') {
-      out += "&amp;";
-    } else if (c.code == '<') {
-      out += "&lt;";
-    } else if (c.code == '>') {
-      out += "&gt;";
-    } else if (c.code == '"') {
-      out += "&quot;";
-    } else if (c.code == '\n' || c.code == '\t') {
-      out += fmt::format("&#{};", unsigned(c.code));
-    } else if (c.code < 32 || c.code == 0xFFFD || c.code == 0xFFFE || c.code == 0xFFFF || is_bidi_control(c.code)) {
-      out += "\uFFFD";
-    } else {
-      out += text.substr(0, c.bytes);
-    }
+    const bool is_control = (c.code < 32 && c.code != '\n' && c.code != '\t') || is_bidi_control(c.code);
+    out += is_control || (c.code >= 0xFFFD && c.code <= 0xFFFF) ? "\uFFFD" : text.substr(0, c.bytes);
     text.remove_prefix(c.bytes);
   }
   return out;
+}
+
+void add_attribute(pugi::xml_node node, const char* name, std::string_view text) {
+  node.append_attribute(name) = writable_in_xml(text).c_str();
 }
 
 std::string element_of(const Verdict& v) {
@@ -83,19 +76,20 @@ void add_launches(const Record& record, std::vector<Case>& cases) {
   }
 }
 
-std::string text_of(const Case& c) {
-  std::string out = fmt::format("    <testcase classname=\"{}\" name=\"{}\"", xml(c.lane), xml(c.name));
-  if (c.element.empty() && c.message.empty()) return out + "/>\n";
-  out += ">\n";
-  if (c.element.empty()) {
-    out += fmt::format("      <system-out>{}</system-out>\n", xml(c.message));
-  } else if (c.element == "skipped") {
-    out += fmt::format("      <skipped message=\"{}\"/>\n", xml(c.text));
-  } else {
-    out += fmt::format("      <{0} type=\"{1}\" message=\"{2}\">{3}</{0}>\n", c.element, xml(c.kind), xml(c.message),
-                       xml(c.text));
+void add_case(pugi::xml_node suite, const Case& c) {
+  pugi::xml_node test = suite.append_child("testcase");
+  add_attribute(test, "classname", c.lane);
+  add_attribute(test, "name", c.name);
+  if (c.element == "skipped") {
+    add_attribute(test.append_child("skipped"), "message", c.text);
+  } else if (!c.element.empty()) {
+    const pugi::xml_node problem = test.append_child(c.element.c_str());
+    add_attribute(problem, "type", c.kind);
+    add_attribute(problem, "message", c.message);
+    problem.text() = writable_in_xml(c.text).c_str();
+  } else if (!c.message.empty()) {
+    test.append_child("system-out").text() = writable_in_xml(c.message).c_str();
   }
-  return out + "    </testcase>\n";
 }
 
 std::string write(const std::vector<Record>& records) {
@@ -110,14 +104,21 @@ std::string write(const std::vector<Record>& records) {
   const auto count = [](const std::vector<const Case*>& some, const char* element) {
     return std::count_if(some.begin(), some.end(), [&](const Case* c) { return c->element == element; });
   };
-  std::string out = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"swarmperf\">\n";
+  pugi::xml_document document;
+  pugi::xml_node root = document.append_child("testsuites");
+  add_attribute(root, "name", "swarmperf");
   for (const auto& [lane, some] : suites) {
-    out += fmt::format("  <testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"{}\">\n",
-                       xml(lane), some.size(), count(some, "failure"), count(some, "error"), count(some, "skipped"));
-    for (const Case* c : some) out += text_of(*c);
-    out += "  </testsuite>\n";
+    pugi::xml_node suite = root.append_child("testsuite");
+    add_attribute(suite, "name", lane);
+    suite.append_attribute("tests") = some.size();
+    suite.append_attribute("failures") = count(some, "failure");
+    suite.append_attribute("errors") = count(some, "error");
+    suite.append_attribute("skipped") = count(some, "skipped");
+    for (const Case* c : some) add_case(suite, *c);
   }
-  return out + "</testsuites>\n";
+  std::ostringstream out;
+  document.save(out, "  ");
+  return out.str();
 }
 
 EXPORT({"junit", "JUnit's XML: one test case per verdict", write});

@@ -186,8 +186,9 @@ class LaunchRows::Rows {
     if (text.empty() && column != round_) return otherwise;
     char* end = nullptr;
     errno = 0;
-    const long long number = std::strtoll(text.c_str(), &end, 10);
-    const std::string_view rest = end;  // pandas writes ".0" if a row had no number; ".000" may part thousands
+    const std::string digits = decimals_.without_thousands_separators(text);
+    const long long number = std::strtoll(digits.c_str(), &end, 10);
+    const std::string_view rest = end;  // pandas writes ".0" if a row had no number
     if (text.empty() || (!rest.empty() && rest != ".0") || errno != 0)
       refuse(fmt::format("{} '{}': expected a whole number", names[column], text.substr(0, 60)));
     return number;

@@ -26,5 +26,3 @@ class SkippedRecords {
 };
 
 }  // namespace harness
-
-#include "compat/names/skipped_records.h"

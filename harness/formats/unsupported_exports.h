@@ -10,5 +10,3 @@ namespace harness {
 std::string export_format_advice(const std::string& text);
 
 }  // namespace harness
-
-#include "compat/names/unsupported_exports.h"

@@ -12,9 +12,6 @@
 
 namespace gate {
 
-// The earlier name of harness::exits_for() in compare/conclusion.h.
-std::vector<harness::Exit> exits(std::span<const harness::Verdict> verdicts, bool strict, bool fit);
-
 // "slower", "faster" ... with how many, in the order in which people want to know.
 // JSON has the default word for an accepted slowdown, and screens have "accepted".
 std::string counts(std::span<const harness::Verdict> verdicts, const char* accepted = "acknowledged");

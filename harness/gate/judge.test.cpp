@@ -338,30 +338,6 @@ TEST(Severity, IsCriticalFromTwiceTheTolerance) {
   EXPECT_EQ(verdict_of(exact, judge(exact, 0.05, true), 0.05).severity, "critical");
 }
 
-TEST(Exits, AnUnsureIntervalThatReachesTwiceTheTolerance) {
-  harness::Verdict v;
-  v.series.kind = "time";
-  v.verdict = "unsure";
-  v.tolerance = 1;
-  std::vector<harness::Verdict> session(20);
-  for (auto& other : session) other.verdict = "same";
-  for (const auto& [hi, exit] : {std::pair(2.9, harness::Exit::ok), {3.1, harness::Exit::no_verdict}}) {
-    v.hi = std::log(hi);
-    session[0] = v;
-    EXPECT_EQ(exits(session, false, true).front(), exit) << hi;
-  }
-}
-
-TEST(Exits, WhereAControlFailedNothingIsSlower) {
-  std::vector<harness::Verdict> session(2);
-  session[0].verdict = "slower";
-  session[1].verdict = "same";
-  EXPECT_EQ(exits(session, false, true), std::vector{harness::Exit::regression});
-  EXPECT_EQ(exits(session, false, false), std::vector{harness::Exit::no_verdict});
-  session[1].verdict = "failed";
-  EXPECT_EQ(exits(session, false, false), (std::vector{harness::Exit::benchmark, harness::Exit::no_verdict}));
-}
-
 // Looks that unchanged normal pairs of that spread take until the rule has an answer.
 std::vector<double> simulated_pairs(double spread, double tolerance, int sessions, std::string_view answer) {
   std::mt19937_64 random(1);

@@ -12,7 +12,6 @@ namespace gate {
 namespace {
 
 constexpr double false_discoveries = 0.05;
-constexpr double suspicious_share = 1.0 / 3;  // of the tolerance
 
 double two_sided_p(const Judged& judged) {
   std::vector<double> mirrored = judged.differences;
@@ -39,13 +38,6 @@ std::vector<bool> small_changes(std::span<const Judged> judged) {
     real.push_back(judged[i].judgement.call == Call::same && adjusted[i] <= false_discoveries);
   }
   return real;
-}
-
-bool may_be_layout(const Judged& judged) {
-  const bool decided_at_once =
-      judged.differences.size() <= looks.front().pairs && judged.judgement.call != Call::unsure;
-  return !decided_at_once && judged.judgement.call != Call::same &&
-         judged.judgement.spread > suspicious_share * judged.tolerance;
 }
 
 std::string load_note(const Judged& judged, const Contrast& contrast) {

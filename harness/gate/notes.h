@@ -23,7 +23,4 @@ std::string noise_note(const Judged& judged, std::span<const std::vector<double>
 // times comes closer to 1.
 std::string load_note(const Judged& judged, const Contrast& contrast);
 
-// Whether what layout does to a benchmark is worth measuring: only where the first look did not decide it.
-bool may_be_layout(const Judged& judged);
-
 }  // namespace gate

@@ -50,18 +50,6 @@ TEST(SmallChanges, ExactMetricsNeedNoProof) {
   EXPECT_THAT(small_changes(session), ElementsAre(false));
 }
 
-TEST(MayBeLayout, OnlyWhereTheFirstLookDidNotDecide) {
-  const Judged at_once = judged_of({-.03, -.02, -.02, -.01, .01, .02, .02, .03});
-  ASSERT_EQ(at_once.judgement.call, Call::same);
-  EXPECT_FALSE(may_be_layout(at_once));
-  EXPECT_TRUE(may_be_layout(judged_of(around(0.04, 0.06, 40))));
-  const Judged later = judged_of(around(0, 0.03, 40));
-  ASSERT_EQ(later.judgement.call, Call::same);
-  EXPECT_FALSE(may_be_layout(later)) << "nobody would wait for a note about it";
-  EXPECT_TRUE(may_be_layout(judged_of(around(0, 0.5, 8)))) << "given up";
-  EXPECT_FALSE(may_be_layout(judged_of(around(0, 0.001, 16)))) << "it hardly scatters";
-}
-
 TEST(NoiseNote, NamesWhereTheNoiseIs) {
   const Judged noisy = judged_of(around(0.04, 0.06, 40));
   ASSERT_EQ(noisy.judgement.call, Call::unsure);

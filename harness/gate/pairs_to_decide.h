@@ -17,5 +17,3 @@ struct ObservedInterval {
 std::size_t pairs_to_decide(const ObservedInterval& interval, std::size_t have, double tolerance);
 
 }  // namespace gate
-
-#include "compat/names/pairs_to_decide.h"

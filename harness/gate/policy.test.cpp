@@ -163,17 +163,15 @@ TEST(Acknowledgements, ExcuseWithinLimitLaneAndDate) {
     Acknowledgement given;
     double change;
     bool excused;
-    Exit exit;
   } cases[] = {
-      {"within the limit, on the last day", a, 0.11, true, Exit::ok},
-      {"beyond the limit", a, 0.13, false, Exit::regression},
+      {"within the limit, on the last day", a, 0.11, true},
+      {"beyond the limit", a, 0.13, false},
       {"a day too late",
        {a.benchmarks, a.lane, a.reason, a.owner, a.limit, year(2026) / month(6) / day(14)},
        0.11,
-       false,
-       Exit::regression},
-      {"wrong lane", {a.benchmarks, "node/*", a.reason, a.owner, a.limit, now}, 0.11, false, Exit::regression},
-      {"wrong name", {"agents", "", a.reason, a.owner, a.limit, now}, 0.11, false, Exit::regression},
+       false},
+      {"wrong lane", {a.benchmarks, "node/*", a.reason, a.owner, a.limit, now}, 0.11, false},
+      {"wrong name", {"agents", "", a.reason, a.owner, a.limit, now}, 0.11, false},
   };
   for (const auto& c : cases) {
     Policy policy;
@@ -182,13 +180,13 @@ TEST(Acknowledgements, ExcuseWithinLimitLaneAndDate) {
     const auto findings = apply_policy(policy, now, verdicts);
     EXPECT_EQ(verdicts[0].verdict, "slower") << c.what << ": what was measured stays true";
     EXPECT_EQ(!verdicts[0].accepted.empty(), c.excused) << c.what;
-    EXPECT_EQ(exits(verdicts, true, true).front(), c.exit) << c.what;
+    EXPECT_EQ(shown_as(verdicts[0]), c.excused ? "acknowledged" : "slower") << c.what;
     EXPECT_EQ(findings.size(), c.given.until < now ? 1u : 0u) << c.what;
     for (const Finding& f : findings) EXPECT_EQ(f.code, "P404");
     if (c.excused) {
       EXPECT_THAT(verdicts[0].note, HasSubstr("accepted by ann until 2026-06-15, up to +12 %: bounds checks"));
       EXPECT_EQ(verdicts[0].accepted, (Acceptance{"ann", "2026-06-15", 0.12, "bounds checks"}));
-      EXPECT_EQ(verdicts[0].acknowledged, "by ann until 2026-06-15, up to +12 %: bounds checks");
+      EXPECT_EQ(verdicts[0].accepted.text(), "by ann until 2026-06-15, up to +12 %: bounds checks");
       EXPECT_EQ(counts(verdicts), "1 acknowledged");
     }
   }

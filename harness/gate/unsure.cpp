@@ -185,10 +185,6 @@ std::vector<bool> withholding(std::span<const Verdict> verdicts, bool strict) {
   return found;
 }
 
-std::vector<harness::Finding> withheld_by(std::span<const Verdict> verdicts, bool strict, bool is_gate) {
-  return advice_for_unsure(verdicts, withholding(verdicts, strict), is_gate);
-}
-
 std::vector<harness::Finding> advice_for_unsure(std::span<const Verdict> verdicts, const std::vector<bool>& withholds,
                                                 bool is_gate) {
   std::vector<harness::Finding> findings;

@@ -27,11 +27,8 @@ double critical_from(const harness::Verdict& verdict);
 // can only be faster, and withholds nothing unless `strict`.
 std::vector<bool> withholding(std::span<const harness::Verdict> verdicts, bool strict);
 
-// One finding (W160) for each of them, and one where both versions skip everything. Many that want the same are told as
-// one.
-std::vector<harness::Finding> withheld_by(std::span<const harness::Verdict> verdicts, bool strict, bool is_gate = true);
-
-// The same for a choice of the unsure benchmarks.
+// Returns a finding (W160) for each benchmark that withholds, and one if both versions skip everything. Many that need
+// the same remedy share a finding.
 std::vector<harness::Finding> advice_for_unsure(std::span<const harness::Verdict> verdicts,
                                                 const std::vector<bool>& withholds, bool is_gate);
 

@@ -136,8 +136,7 @@ bool accept_by_new_files(const Policy& policy, Verdict& v) {
     return false;
   }
   v.accepted = {first->file, "", limit.amount > 0 ? 0 : limit.fraction, first->reason};
-  v.acknowledged = v.accepted.text();
-  v.note = joined("accepted " + v.acknowledged, v.note);
+  v.note = joined("accepted " + v.accepted.text(), v.note);
   return true;
 }
 
@@ -161,8 +160,7 @@ void acknowledge(const Policy& policy, Date today, Verdict& v) {
     return;
   }
   v.accepted = *widest;
-  v.acknowledged = v.accepted.text();
-  v.note = joined("accepted " + v.acknowledged, v.note);
+  v.note = joined("accepted " + v.accepted.text(), v.note);
 }
 
 // Imported pairs can't be measured again, so later rounds of the same file serve as the confirmation.
@@ -213,14 +211,6 @@ Verdict verdict_for_unchanged_code(const Evidence& e) {
   return v;
 }
 
-// Uses the confirmation's pairs if there are any, and otherwise the first ones.
-bool shows_no_change(const Evidence& e, const Verdict& v) {
-  const Judgement& first = e.judged.judgement;
-  const Confirmation latest =
-      e.recheck && e.recheck->pairs > 0 ? e.recheck->confirmation : Confirmation{first.lo, first.estimate, first.hi, 1};
-  return latest.lo <= 0 && latest.hi >= 0 && latest.estimate < critical_from(v);
-}
-
 void apply_slow_runs(const Evidence& e, Verdict& v) {
   const SlowRuns& runs = e.slow_runs;
   const bool has_passed = v.verdict != VerdictKind::slower && v.verdict != VerdictKind::failed;
@@ -247,13 +237,6 @@ void apply_slow_runs(const Evidence& e, Verdict& v) {
 }
 
 }  // namespace
-
-bool is_open_to_counts(const Evidence& e, const Policy& policy, Date today) {
-  const Verdict v = decide(e, policy, today);
-  return v.series.kind == MetricKind::time && v.verdict == VerdictKind::unsure && !e.lacks_long_run &&
-         e.slow_runs.pairs == 0 && v.pairs >= std::int64_t(looks.front().pairs) && may_be_slower(v) &&
-         shows_no_change(e, v);
-}
 
 Verdict verdict_of(const Contrast& c, const Judged& judged, double tolerance) {
   const Judgement& j = judged.judgement;
@@ -378,10 +361,6 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
   } else if (needs_confirmation(e.judged)) {
     v.note = fmt::format("looks {}, but was not confirmed", direction);
     v.lacks_pairs |= e.judged.judgement.call == Call::suspect;
-  }
-  if (v.verdict == VerdictKind::unsure && e.does_same_work) {
-    v.verdict = VerdictKind::same;
-    v.note = "its times vary too much, but both versions execute the same instructions";
   }
   if (v.verdict == VerdictKind::unsure && e.far_slower_pairs > 0) {
     v.verdict = VerdictKind::slower;

@@ -47,7 +47,6 @@ struct Evidence {
   std::string source = {};                          // file:line where head declares it
   bool runs_unchanged_code = false;                 // the same machine code on the same data: nothing was measured
   std::vector<std::string> changed_functions = {};  // only those that the benchmark reaches
-  bool does_same_work = false;                      // by instruction counts, used when times are inconclusive
   bool lacks_long_run = false;                      // time ran out before long runs could rule out a rare cost
   std::string long_run_contradiction = {};          // how unfinished long runs contradict a slowdown, if they do
   std::size_t far_slower_pairs = 0;                 // time ran out, but so many pairs prove a slowdown (rule.h)
@@ -55,10 +54,6 @@ struct Evidence {
   SlowRuns slow_runs = {};                          // only if they decide the verdict, or forbid a pass
   bool is_slower_by_mean = false;
 };
-
-// Whether instruction counts may decide the verdict: the times show no change, but could hide a slowdown. If the times
-// suggest a critical slowdown, only more timing can decide, because the same instructions can run at different speeds.
-bool is_open_to_counts(const Evidence& evidence, const harness::Policy& policy, harness::Date today);
 
 harness::Verdict decide(const Evidence& evidence, const harness::Policy& policy, harness::Date today);
 
@@ -78,5 +73,3 @@ void apply(const Confirmation& confirmation, double adjusted_p, std::size_t pair
 void apply_policy(const harness::Policy& policy, harness::Date today, harness::Verdict& verdict);
 
 }  // namespace gate
-
-#include "compat/names/verdict.h"

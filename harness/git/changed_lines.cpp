@@ -3,17 +3,12 @@
 #include <algorithm>
 #include <cstdlib>
 #include <set>
-#include <sstream>
 
+#include "harness/git/diff.h"
 #include "harness/support/trimmed.h"
 
 namespace harness {
 namespace {
-
-// Reads the path of a line such as "+++ b/src/a.cpp". git appends a tab if the path contains a space.
-std::string path_in_diff_header(const std::string& line, std::string_view prefix) {
-  return line.starts_with(prefix) ? trimmed(std::string_view(line).substr(prefix.size()), "\t") : "";
-}
 
 // Returns the Sørensen-Dice coefficient of the two lines' bigrams: 1 for equal texts, 0 for unrelated ones.
 double similarity_of_lines(const std::string& a, const std::string& b) {
@@ -30,27 +25,17 @@ double similarity_of_lines(const std::string& a, const std::string& b) {
 }  // namespace
 
 ChangedLines::ChangedLines(std::string_view diff) {
-  std::istringstream lines{std::string(diff)};
-  std::string old_path, path;
+  const auto without_indentation = [](std::vector<std::string> lines) {
+    for (std::string& line : lines) line = trimmed(line, " \t\r");
+    return lines;
+  };
   std::size_t next_hunk_id = 0;
-  Hunk* hunk = nullptr;  // Inside a hunk, "--- a/x" is a removed line.
-  for (std::string line; std::getline(lines, line);) {
-    if (line.starts_with("diff ")) {
-      hunk = nullptr;
-    } else if (line.starts_with("@@ -")) {
-      const auto number_at = [&](std::size_t at) { return int(std::strtol(line.c_str() + at, nullptr, 10)); };
-      hunk = &files_[path].emplace_back(Hunk{next_hunk_id++, number_at(4), number_at(line.find('+') + 1)});
-    } else if (hunk != nullptr) {
-      if (line.starts_with('-') || line.starts_with('+'))
-        (line[0] == '-' ? hunk->removed : hunk->added).push_back(trimmed(std::string_view(line).substr(1), " \t\r"));
-    } else if (line.starts_with("rename from ")) {
-      old_path = path_in_diff_header(line, "rename from ");
-    } else if (line.starts_with("rename to ")) {
-      renamed_[old_path] = path_in_diff_header(line, "rename to ");
-    } else if (line.starts_with("--- ")) {
-      old_path = path_in_diff_header(line, "--- a/");
-    } else if (line.starts_with("+++ ")) {
-      path = line == "+++ /dev/null" ? old_path : path_in_diff_header(line, "+++ b/");
+  for (const FileDiff& file : parse_diff(diff)) {
+    if (file.old_path != file.new_path) renamed_[file.old_path] = file.new_path;
+    for (const DiffHunk& hunk : file.hunks) {
+      files_[file.new_path].push_back({next_hunk_id++, hunk.old_first, hunk.new_first,
+                                       without_indentation(hunk.lines_with('-')),
+                                       without_indentation(hunk.lines_with('+'))});
     }
   }
 }

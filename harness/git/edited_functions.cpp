@@ -5,6 +5,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "harness/git/diff.h"
 #include "harness/git/source_functions.h"
 
 namespace harness {
@@ -19,31 +20,19 @@ struct EditedFile {
   std::vector<bool> is_edited = {};  // by line, from 0; blank lines and comments don't count
 };
 
-std::vector<EditedFile> files_in_diff(std::string_view diff) {
-  std::vector<EditedFile> files;
-  bool is_in_hunk = false, follows_deletion = false;
-  while (!diff.empty()) {
-    const std::size_t end = std::min(diff.find('\n'), diff.size());
-    const std::string_view line = diff.substr(0, end);
-    diff.remove_prefix(std::min(end + 1, diff.size()));
-    if (line.starts_with("diff --git ")) {
-      files.emplace_back();
-      is_in_hunk = false;
-    } else if (!is_in_hunk && !files.empty() && line.starts_with("+++ ")) {
-      files.back().path = line.substr(4);
-    } else if (line.starts_with("@@ ")) {
-      is_in_hunk = true;
-    } else if (is_in_hunk && !files.empty() && line.starts_with('-')) {
-      follows_deletion = true;
-    } else if (is_in_hunk && !files.empty() && !line.starts_with('\\')) {
-      const std::string_view text = line.substr(std::min<std::size_t>(1, line.size()));
-      const std::string_view code = text.substr(std::min(text.find_first_not_of(" \t\r"), text.size()));
-      files.back().text += std::string(text) + "\n";
-      const bool is_edited = std::exchange(follows_deletion, false) || line.starts_with('+');
-      files.back().is_edited.push_back(is_edited && !code.empty() && !code.starts_with("//"));
+EditedFile edited_file(const FileDiff& diff) {
+  EditedFile file{diff.new_path, ""};
+  bool follows_deletion = false;
+  for (const DiffHunk& hunk : diff.hunks) {
+    for (const std::string_view line : hunk.lines) {
+      const bool is_edited = std::exchange(follows_deletion, line[0] == '-') || line[0] == '+';
+      if (line[0] == '-') continue;
+      const std::string_view code = line.substr(std::min(line.find_first_not_of(" \t\r", 1), line.size()));
+      file.text.append(line.substr(1)).append("\n");
+      file.is_edited.push_back(is_edited && !code.empty() && !code.starts_with("//"));
     }
   }
-  return files;
+  return file;
 }
 
 // No benchmark is meant to run a test, so an edited test is neither a cause nor a gap in the coverage.
@@ -113,7 +102,8 @@ class CallGraph {
 }  // namespace
 
 EditedFunctions::EditedFunctions(std::string_view diff, const SourcesWith& sources_with) {
-  for (const EditedFile& file : files_in_diff(diff)) {
+  for (const FileDiff& file_diff : parse_diff(diff)) {
+    const EditedFile file = edited_file(file_diff);
     if (holds_only_tests(file)) continue;
     const std::size_t tests_from = first_line_of_tests(file.text);
     for (SourceFunction& function : functions_in(file.text)) {

@@ -17,7 +17,7 @@ constexpr const char* native_source_pathspecs =
 
 std::string source_changes(const std::string& folder, const std::string& before, const std::string& after,
                            const Environment& environment) {
-  const std::string diff = "diff --no-ext-diff --no-textconv --no-color ",
+  const std::string diff = "diff --no-ext-diff --no-textconv --no-color --src-prefix=a/ --dst-prefix=b/ ",
                     trees = before + " " + after + native_source_pathspecs;
   const std::string names =
       git(diff + "--name-only " + trees, folder, environment, limit_s, Command::Keep::whole).output;

@@ -234,9 +234,8 @@ TEST_P(Arm64Code, ALineNumberCountsIfAnotherArgumentCopiesIt) {
 
 TEST_P(Arm64Code, UnknownRelocationsAndProcessorsAreReported) {
   std::string object = compile("a.s", "bl other\n");
-  const ElfBytes bytes(object);
-  const Elf64_Ehdr head = bytes.head().value_or(Elf64_Ehdr());
-  for (const Elf64_Shdr& section : bytes.table<Elf64_Shdr>(head.e_shoff, head.e_shnum)) {
+  const ElfFile elf(object);
+  for (const ElfSection& section : elf.sections()) {
     const std::uint32_t type = 580;  // a signed pointer
     if (section.sh_type == SHT_RELA)
       std::memcpy(&object[section.sh_offset + offsetof(Elf64_Rela, r_info)], &type, sizeof type);

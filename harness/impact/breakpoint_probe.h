@@ -26,5 +26,3 @@ ProbeResults run_breakpoint_probes(const std::vector<ProbeCandidate>& candidates
                                    double limit_s, std::size_t max_cores);
 
 }  // namespace harness
-
-#include "compat/names/breakpoint_probe.h"

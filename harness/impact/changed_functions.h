@@ -27,5 +27,3 @@ class ChangedFunctions {
 };
 
 }  // namespace harness
-
-#include "compat/names/changed_functions.h"

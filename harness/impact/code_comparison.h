@@ -80,5 +80,3 @@ class CodeComparison {
 };
 
 }  // namespace harness
-
-#include "compat/names/code_comparison.h"

@@ -20,7 +20,6 @@ struct ExecutedFunctions {
     std::vector<std::string> before;  // executed since the previous measurement, or since the thread began
     std::vector<std::string> measured;
   };
-  using Ran = BenchmarkRun;  // the type's former name
 
   std::vector<BenchmarkRun> benchmarks;               // in the order in which they ran
   std::vector<std::string> beside;                    // executed by threads that measure nothing, such as a supervisor
@@ -53,5 +52,3 @@ std::set<std::string> find_unaffected_benchmarks(
     const std::function<ExecutedFunctions(const std::set<std::string>& benchmarks)>& run);
 
 }  // namespace harness
-
-#include "compat/names/executed_functions.h"

@@ -65,5 +65,3 @@ class ImpactAnalysis {
 };
 
 }  // namespace harness
-
-#include "compat/names/impact_analysis.h"

@@ -61,5 +61,3 @@ class Reachability {
 };
 
 }  // namespace harness
-
-#include "compat/names/reachability.h"

@@ -32,5 +32,3 @@ class ScriptDependencies {
 };
 
 }  // namespace harness
-
-#include "compat/names/script_dependencies.h"

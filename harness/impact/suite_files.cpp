@@ -188,7 +188,7 @@ std::string SuiteFiles::program_of(const SuiteSpec& suite) const {
   return files_.contains(path) ? path.string() : "";
 }
 
-bool SuiteFiles::is_machine_code(const std::string& file) { return ElfBytes(text_of(file)).head().has_value(); }
+bool SuiteFiles::is_machine_code(const std::string& file) { return ElfFile(text_of(file)).head().has_value(); }
 
 const std::vector<std::string>& SuiteFiles::read_by(const SuiteSpec& suite) {
   const auto [found, is_new] = read_.try_emplace(suite.command);

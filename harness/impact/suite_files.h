@@ -35,8 +35,6 @@ class SuiteFiles {
   const std::string& hash_for_node(const std::string& file);
   // Hashes a file by the rules of the suite's language, or like hash_of() if the language has none for this file.
   const std::string& hash_for(SuiteKind kind, const std::string& file);
-  // Like hash_for(), for a file on Java's class path (languages/java/java_hash.h).
-  const std::string& hash_for_java(const std::string& file);
   // Whether the command may run scripts of package.json, as "npm run bench" does.
   static bool may_run_package_scripts(const SuiteSpec& suite);
   // Whether the file is one of the project's scripts, and may load package.json as data.
@@ -81,5 +79,3 @@ bool is_module(const std::string& path);
 bool is_script(const std::string& path);
 
 }  // namespace harness
-
-#include "compat/names/suite_files.h"

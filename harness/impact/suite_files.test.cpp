@@ -28,9 +28,9 @@ class Files : public testing::Test {
 
   static std::string machine_code(const std::string& texts) {
     std::string head(64, '\0');
-    head.replace(0, 5,
+    head.replace(0, 7,
                  "\x7f"
-                 "ELF\x02");
+                 "ELF\x02\x01\x01");
     return head + texts;
   }
   void write(const std::string& name, const std::string& text) {

@@ -115,24 +115,16 @@ void write_for_linker(const std::filesystem::path& file, const std::string& byte
 }  // namespace
 
 LinkedFunctions linked_functions(std::string_view program) {
-  const ElfBytes file(program);
-  const auto elf_header = file.head();
-  if (!elf_header) return {};
-  const auto sections = file.table<Elf64_Shdr>(elf_header->e_shoff, elf_header->e_shnum);
-  if (elf_header->e_shstrndx >= sections.size()) return {};
+  const ElfFile elf(program);
+  if (elf.sections().empty()) return {};
   const auto is_text = [&](std::size_t at) {
-    return at < sections.size() &&
-           file.text(sections[elf_header->e_shstrndx].sh_offset + sections[at].sh_name).starts_with(".text");
+    return at < elf.sections().size() && elf.sections()[at].name.starts_with(".text");
   };
   std::set<std::string> names;
-  for (const Elf64_Shdr& table : sections) {
-    if (table.sh_type != SHT_SYMTAB || table.sh_link >= sections.size()) continue;
-    for (const Elf64_Sym& symbol : file.table<Elf64_Sym>(table.sh_offset, table.sh_size / sizeof(Elf64_Sym))) {
-      if (ELF64_ST_TYPE(symbol.st_info) == STT_FUNC && is_text(symbol.st_shndx))
-        names.insert(file.text(sections[table.sh_link].sh_offset + symbol.st_name));
-    }
+  for (const ElfSymbol& symbol : elf.symbols(SHT_SYMTAB)) {
+    if (ELF64_ST_TYPE(symbol.st_info) == STT_FUNC && is_text(symbol.st_shndx)) names.emplace(symbol.name);
   }
-  return {{names.begin(), names.end()}, elf_header->e_machine, elf_header->e_flags};
+  return {{names.begin(), names.end()}, elf.head()->e_machine, elf.head()->e_flags};
 }
 
 std::size_t padding_bytes(std::size_t layout) {

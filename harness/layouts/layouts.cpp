@@ -288,11 +288,4 @@ std::vector<std::string> layout_names(const std::string& kept) {
 void link_layouts(const std::string& kept) { link_layouts(kept, layout_count); }
 void link_layouts(const std::string& kept, int count) { link_first(kept, kept, count, layout_count); }
 
-std::string shuffle_layouts(const std::string& executable, const std::string& kept, int count) {
-  const std::string obstacle = keep_link(executable, kept);
-  if (!obstacle.empty()) return obstacle;
-  link_first(executable, kept, count, count);
-  return "";
-}
-
 }  // namespace harness

@@ -48,9 +48,6 @@ std::string missing_library(const std::string& program);
 // A file with this name says that a layout of `kept` has worked like the program itself.
 std::string layouts_checked_file(const std::string& kept);
 
-// Both at once, for programs that call it: the first `count` layouts. Returns why there are none, or "".
-std::string shuffle_layouts(const std::string& executable, const std::string& kept, int count);
-
 // The layouts that a kept executable has or will have, by their names.
 std::vector<std::string> layout_names(const std::string& kept);
 

@@ -11,6 +11,13 @@
 namespace harness {
 namespace {
 
+// Returns why there are no layouts, or "".
+std::string shuffle_layouts(const std::string& executable, const std::string& kept, int count) {
+  const std::string obstacle = keep_link(executable, kept);
+  if (obstacle.empty()) link_layouts(kept, count);
+  return obstacle;
+}
+
 // CMake passes long link commands in a response file, which Ninja deletes after linking.
 TEST(Layouts, ALinkCommandMayReadAResponseFile) {
   if (shell("command -v ninja && command -v ld.lld").exit != 0) GTEST_SKIP() << "ninja or lld is not installed";
@@ -109,7 +116,6 @@ TEST(Layouts, LoadTheLibrariesOfTheirOriginal) {
   ASSERT_EQ(shell("ninja", root).exit, 0);
   project.write("tree/bench.layout-01", "left by an earlier build");
   ASSERT_EQ(keep_link(program, program), "");
-  keep_libraries(root, root, root);
   link_layouts(program, 1);
   // Some compilers add the folder of their own libraries.
   EXPECT_TRUE((run_path_of(program + ".layout-01").folders + ":")

@@ -6,12 +6,6 @@
 
 namespace harness {
 
-// Copies what the executables in `kept` load from the checkout `source`, where they were built, to the same relative
-// places, and makes them look there: in `final`, the later name of `kept`, whose path is as long as that of `source`.
-// Does nothing for a version that was built in its final folder. Throws Error(build) where one would still load
-// something from the checkout.
-void keep_libraries(const std::string& source, const std::string& kept, const std::string& final);
-
 // The folders in which the loader looks for a program's libraries, joined by colons.
 struct RunPath {
   std::string folders = {};

@@ -41,5 +41,3 @@ class LinkRecorder {
 };
 
 }  // namespace harness
-
-#include "compat/names/link_recorder.h"

@@ -11,13 +11,12 @@
 #include <vector>
 
 #include "harness/binary/debug_sections.h"
-#include "harness/binary/dynamic_symbols.h"
 #include "harness/binary/elf_file.h"
 #include "harness/git/artefacts.h"
 #include "harness/layouts/ninja_folder.h"
-#include "harness/layouts/tar_reader.h"
 #include "harness/process/process.h"
 #include "harness/process/starting/shell.h"
+#include "harness/support/archive.h"
 #include "harness/support/hash_text.h"
 #include "harness/support/whole_file.h"
 
@@ -26,14 +25,23 @@ namespace {
 
 namespace fs = std::filesystem;
 
+std::set<std::string> dynamic_names(const std::string& file) {
+  const std::string bytes = bytes_of(file);
+  const ElfFile elf(bytes);
+  std::set<std::string> names;
+  for (const ElfSymbol& symbol : elf.symbols(SHT_DYNSYM)) names.emplace(symbol.name);
+  names.erase("");
+  return names;
+}
+
 // Returns the dynamic symbols that the executable has in common with its libraries. A library then uses the
 // executable's definition, as with a project's own operator new.
 std::set<std::string> symbols_shared_with_libraries(const std::string& executable,
                                                     const std::vector<fs::path>& libraries) {
-  const std::set<std::string> exported = dynamic_names(whole_file(executable).value_or(""));
+  const std::set<std::string> exported = dynamic_names(executable);
   std::set<std::string> shared_symbols;
   for (const fs::path& library : libraries) {
-    const std::set<std::string> library_symbols = dynamic_names(whole_file(library.string()).value_or(""));
+    const std::set<std::string> library_symbols = dynamic_names(library);
     std::set_intersection(exported.begin(), exported.end(), library_symbols.begin(), library_symbols.end(),
                           std::inserter(shared_symbols, shared_symbols.end()));
   }
@@ -151,18 +159,22 @@ CodeRecord code_in(const std::string& inputs, const std::string& executable, con
   CodeRecord record;
   record.graph = CodeGraph(fs::path(executable).parent_path());
   const std::string tar = whole_file(inputs).value_or("");
-  for (const PackedFile& input : files_in_tar(tar)) {
-    const auto head = ElfBytes(input.bytes).head();
-    if (head && head->e_type == ET_DYN) continue;  // a shared library
-    const std::string name = fs::path(input.path).filename();
+  std::string problem;
+  const bool is_read = read_archive(tar, tar.size(), [&](const std::string& path, const std::string& bytes) {
+    const auto head = ElfFile(bytes).head();
+    const bool is_shared_library = head && head->e_type == ET_DYN;
+    if (is_shared_library || !problem.empty()) return;
+    const std::string name = fs::path(path).filename();
     if (name == "response.txt") {
-      record.link_flags += stable_link_options(std::string(input.bytes));
-    } else if (input.bytes.find('\0') == std::string_view::npos) {  // a linker script
-      record.link_flags += hash_text(input.bytes) + ' ';
-    } else if (const std::string problem = record.graph.add(name, input.bytes); !problem.empty()) {
-      return {.obstacle = problem};
+      record.link_flags += stable_link_options(bytes);
+    } else if (bytes.find('\0') == std::string::npos) {  // a linker script
+      record.link_flags += hash_text(bytes) + ' ';
+    } else {
+      problem = record.graph.add(name, bytes);
     }
-  }
+  });
+  if (!is_read) problem = "the linker's copy of its inputs is damaged";
+  if (!problem.empty()) return {.obstacle = problem};
   finish_record(record, executable, root);
   return record;
 }

@@ -209,7 +209,6 @@ struct Verdict {
   std::optional<std::int64_t> fresh_pairs;          // measured to confirm a change
   std::vector<std::string> changed_functions = {};  // that the benchmark reaches, the likeliest cause first, if known
   // Not stored:
-  std::string acknowledged;          // `accepted` as text, for programs that use this older member
   bool runs_unchanged_code = false;  // so it wasn't measured; `unmeasured` has the other reasons, too
   std::string source;                // file:line where head declares it, or ""
   bool lacks_pairs = false;  // the new pairs agree with the first ones but are too few, or there was no time for any

@@ -151,8 +151,6 @@ inline constexpr Notice<string, string> prepares_for_long{
     "each process takes about {} to measure for {}, because the benchmark prepares its data first; with less data, "
     "comparing it would take less time",
     {"process", "measured"}};
-inline constexpr Notice<string> depends_on_layout{
-    "W130", "layout ±{}: its speed depends on the code layout; the verdict allows for that", {"spread"}};
 inline constexpr Notice<> whole_process{
     "W140", "the suite does not report when it measured, so its start and setup are included"};
 inline constexpr Notice<double> lost_samples{

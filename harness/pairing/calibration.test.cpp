@@ -140,19 +140,5 @@ TEST_F(CalibrationTest, ASuiteWithADeclarationKeepsItsBatches) {
   EXPECT_EQ(task.batches, 3) << "nobody knows what it does in each";
 }
 
-TEST(BriefLaunches, UseFewBatchesIfTheSuiteAllowsIt) {
-  Arm arm;
-  Task task;
-  task.base_arm = &arm;
-  task.batches = 12, task.measured_s = 0.06;
-  EXPECT_EQ(with_brief_launches(task).batches, 1);
-  EXPECT_NEAR(with_brief_launches(task).measured_s, 0.005, 1e-9);
-  arm.listing.fixed_iterations = true;
-  EXPECT_EQ(with_brief_launches(task).batches, 3)
-      << "twins that fix their iterations need a few turns of the scheduler";
-  arm.suite.kind = SuiteKind::go;
-  EXPECT_EQ(with_brief_launches(task).batches, 12);
-}
-
 }  // namespace
 }  // namespace harness

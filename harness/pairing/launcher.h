@@ -222,9 +222,6 @@ std::vector<Launch> calibrate_together(std::span<Task* const> tasks, const Effor
 // `measured_s`.
 double longer_than_calibration_s(const Task& task, double measured_s);
 
-// Returns the task with shorter launches. They suffice to detect a change that is many times larger than the noise.
-Task with_brief_launches(Task task);
-
 // Like calibrate(), but launches the head arm, for a benchmark that fails in base.
 Launch calibrate_head(Task task, const Effort& effort, Launcher& launcher, Random& random);
 
@@ -234,9 +231,6 @@ Launch launch_alone(const Task& task, std::int64_t round, int core, Random& rand
 
 // Launches each arm alone, to see whether its times would be right if it shared the core with the other one.
 CoreSharingCheck launch_each_alone(std::span<const Task* const> tasks, int core, Random& random);
-inline NoSharingReason launch_for_sharing(std::span<const Task* const> tasks, int core, Random& random) {
-  return launch_each_alone(tasks, core, random).why;
-}
 
 // Launches both arms: simultaneously on one core (twin), taking turns after each batch (lockstep), or one after the
 // other (alternate). Launches and taps are in the order base, head. Lockstep supports no taps.
@@ -250,5 +244,3 @@ std::vector<std::array<Launch, 2>> launch_pair_together(std::span<const Task* co
                                                         const Meanwhile& meanwhile = {}, std::array<Tap*, 2> taps = {});
 
 }  // namespace harness
-
-#include "compat/names/launcher.h"

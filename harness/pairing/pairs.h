@@ -62,9 +62,6 @@ void rescale_planned_costs(std::span<PairedTask* const> tasks);
 // Like OnPair, but it also gets the fraction of all pairs that is done, and the remaining seconds, estimated from the
 // last pair of each benchmark. Expected pairs count, too.
 using PairEvent = std::function<void(const PairedTask&, std::span<const Launch> pair, double done, double left_s)>;
-// Wraps `event` for take_pairs(). The arguments must outlive the result. No pair begins after `end`.
-OnPair progress_callback(std::span<PairedTask* const> tasks, const PairEvent& event, const Launcher* launcher = nullptr,
-                         Deadline end = {});
 
 // Whether swarmperf has stopped the process, which was still working, at the suite's limit.
 bool was_stopped_at_limit(const Launch& launch, const Arm& arm);
@@ -88,5 +85,3 @@ const Sample& primary_sample(const Launch& launch);
 const Sample& judged_sample(const Task& task, const Launch& launch);
 
 }  // namespace harness
-
-#include "compat/names/pairs.h"

@@ -72,5 +72,3 @@ bool parallel_for_each(std::size_t pieces, std::size_t cores, const std::functio
 }
 
 }  // namespace harness
-
-#include "compat/names/parallel_for_each.h"

@@ -120,5 +120,3 @@ std::vector<Sample> adapted_samples(const Adapter& adapter, const AdapterRequest
 }  // namespace harness
 
 #define ADAPTER static const ::harness::AdapterRegistration adapter_registration
-
-#include "compat/names/adapter.h"

@@ -35,5 +35,3 @@ inline constexpr std::string_view call_time = "calls ";
 inline constexpr std::string_view line_time = "line ";
 
 }  // namespace harness
-
-#include "compat/names/profile_result.h"

@@ -13,5 +13,3 @@ namespace harness {
 std::string profile_summary(const ProfileResult& result, bool utf8);
 
 }  // namespace harness
-
-#include "compat/names/profile_summary.h"

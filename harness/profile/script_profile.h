@@ -26,7 +26,6 @@ class ScriptNames {
 struct ScriptTime {
   SelfTime own;
   std::map<std::string, double> chains;  // fraction of the samples for each call chain, as in CallStacks
-  bool is_of_whole_process = false;      // The samples include more than the measured code.
 };
 
 // Parses lines such as "12 first;second (a.js:3)".

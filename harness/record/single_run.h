@@ -35,5 +35,3 @@ struct RunResult {
 RunResult run_alone(const RunRequest& request, Tools& tools);
 
 }  // namespace harness
-
-#include "compat/names/single_run.h"

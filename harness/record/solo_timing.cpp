@@ -21,7 +21,6 @@
 #include "harness/record/calibration_forecast.h"
 #include "harness/record/launch_history.h"
 #include "harness/record/round_loop.h"
-#include "harness/record/shared_code.h"
 #include "harness/stats/summary.h"
 #include "harness/text/text.h"
 
@@ -44,9 +43,6 @@ struct SoloProgress {
 };
 
 Key benchmark_of(const TimedTask& t) { return {t.task.base.name, t.task.base.impl, t.task.base_arm->listing.lane}; }
-
-// Returns how often the task is launched in the first `rounds` rounds.
-std::int64_t turns_in(const TimedTask& t, std::int64_t rounds) { return (rounds - t.turn + t.turns - 1) / t.turns; }
 
 class SoloSchedule final : public RoundLoop {
  public:
@@ -92,7 +88,7 @@ class SoloSchedule final : public RoundLoop {
     std::erase_if(active_, [&](std::size_t i) { return has_failed(i) || tasks_[i].launch_s == 0; });
     if (active_.empty()) return;
     double round_s = 0;
-    for (const std::size_t i : active_) round_s += tasks_[i].launch_s / double(tasks_[i].turns);
+    for (const std::size_t i : active_) round_s += tasks_[i].launch_s;
     rounds_ = context_.launches > 0 ? context_.launches : usual_launches;
     if (context_.launches == 0 && limit_s_ > 0) {
       const auto rounds_that_fit = std::int64_t((limit_s_ - elapsed_s()) / round_s);
@@ -100,7 +96,6 @@ class SoloSchedule final : public RoundLoop {
       is_adaptive_ = is_adaptive_ && rounds_that_fit < usual_launches;
       if (!is_adaptive_) rounds_ = std::clamp<std::int64_t>(rounds_that_fit, 1, max_solo_launches);
     }
-    fit_turns(tasks_, rounds_);
     repeats_per_task_ = usual_launches;
     repeats_left_ = std::int64_t(std::ceil(double(active_.size()) * double(rounds_) / 4));
     tools_.listener.say(fmt::format("Measuring {}{}, about {}", benchmarks_text(active_),
@@ -157,7 +152,7 @@ class SoloSchedule final : public RoundLoop {
     bool any = false;
     for (const std::size_t i : active_) {
       TimedTask& t = tasks_[i];
-      if (t.taken >= turns_in(t, rounds_) || !is_unclear(t.task)) continue;
+      if (t.taken >= rounds_ || !is_unclear(t.task)) continue;
       t.wanted = {.fewest = t.taken + 1,
                   .share = std::numeric_limits<double>::infinity(),
                   .from_single_values = t.wanted.from_single_values};
@@ -169,8 +164,7 @@ class SoloSchedule final : public RoundLoop {
   bool wants_launch(const TimedTask& t) {
     if (has_enough(t)) return false;
     // Extra rounds only replace launches that were set aside.
-    if (round_ >= rounds_) return t.taken < turns_in(t, rounds_);
-    return round_ % t.turns == t.turn && t.taken <= round_ / t.turns;
+    return t.taken < std::min(round_ + 1, rounds_);
   }
 
   // Estimates the remaining time from each benchmark's last launch.
@@ -205,7 +199,7 @@ class SoloSchedule final : public RoundLoop {
   // If its launches agree, a benchmark needs only the minimum. Otherwise, the number is unknown, so this expects half
   // of the remaining rounds.
   std::int64_t launches_left(const TimedTask& t) {
-    const std::int64_t max_left = turns_in(t, rounds_) - t.taken;
+    const std::int64_t max_left = rounds_ - t.taken;
     if (!is_adaptive_) return std::max<std::int64_t>(max_left, 0);
     if (t.taken >= t.wanted.fewest) return (std::max<std::int64_t>(max_left, 0) + 1) / 2;
     return t.wanted.fewest + 1 - (progress_of(t).calibration ? 1 : 0) - t.taken;

@@ -42,5 +42,3 @@ struct TimingResult {
 TimingResult time_alone(const TimingContext& context, std::vector<TimedTask> tasks);
 
 }  // namespace harness
-
-#include "compat/names/solo_timing.h"

@@ -8,8 +8,7 @@
 
 namespace harness {
 
-inline constexpr std::int64_t default_launches = 2;  // the fewest that give a 95 % interval
-inline constexpr std::int64_t usual_launches = 6;    // per benchmark, unless fewer suffice
+inline constexpr std::int64_t usual_launches = 6;  // per benchmark, unless fewer suffice
 
 // How precisely the time of a benchmark has to be known.
 struct Precision {
@@ -28,8 +27,6 @@ struct TimedTask {
   std::int64_t taken = 0;  // launches that the session already has
   double launch_s = 0;     // the expected duration of a launch
   std::string code = {};   // a hash of the code that it runs; "" if unknown
-  // The task is launched once every `turns` rounds, starting in round `turn` (shared_code.h).
-  std::int64_t turns = 1, turn = 0;
   Precision wanted = {};
   std::int64_t together = 1;  // benchmarks in its last launch; launch_s is this task's share of that launch
 };

@@ -55,5 +55,3 @@ std::vector<ResultsByMachine> compare_on_each_machine(Store& store, const TwoCom
 std::optional<std::pair<StoredRun, StoredRun>> runs_on_same_machine(Store& store, const TwoCommits& commits);
 
 }  // namespace harness
-
-#include "compat/names/across_machines.h"

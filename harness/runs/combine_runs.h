@@ -26,5 +26,3 @@ std::pair<StoredRun, StoredRun> two_benchmarks(const StoredRun& base, const Stor
 void match_single_benchmarks(const StoredRun& base, StoredRun& head);
 
 }  // namespace harness
-
-#include "compat/names/combine_runs.h"

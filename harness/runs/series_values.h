@@ -42,5 +42,3 @@ SeriesHistory history_of(History& history, const StoredSeries& wanted, const Imp
                          const std::string& reference);
 
 }  // namespace harness
-
-#include "compat/names/series_values.h"

@@ -82,7 +82,7 @@ class GoldenScreen : public ::testing::Test {
     result.verdicts = std::move(verdicts);
     result.verdicts.push_back(unmeasured_row("BM_Unchanged", VerdictKind::same));
     result.findings = {notices::takes_turns("BM_Parse", "it has threads")};
-    result.doubts = gate::withheld_by(result.verdicts, false);
+    result.doubts = gate::advice_for_unsure(result.verdicts, gate::withholding(result.verdicts, false), true);
     result.findings.insert(result.findings.end(), result.doubts.begin(), result.doubts.end());
     result.exits = {exit};
     result.session.conclusion = conclusion_of(result);

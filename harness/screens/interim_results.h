@@ -26,5 +26,3 @@ std::vector<InterimResult> interim_results(std::span<const harness::Launch> laun
 std::string interim_table(const std::vector<InterimResult>& rows);
 
 }  // namespace screens
-
-#include "compat/names/interim_results.h"

@@ -23,7 +23,7 @@ using namespace harness;
 // Returns whether a finding only explains how the comparison measured, why it took as long as it did, or why an
 // optional count is missing. A warning that limits what a pass proves must never be listed here.
 bool is_background_note(const Finding& finding) {
-  static const std::set<std::string> codes = {"N050", "N060", "N081", "N131", "W120", "W121", "W125", "W130", "W193"};
+  static const std::set<std::string> codes = {"N050", "N060", "N081", "N131", "W120", "W121", "W125", "W193"};
   return finding.urgency == Urgency::note && codes.contains(finding.code);
 }
 

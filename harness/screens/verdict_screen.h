@@ -26,5 +26,3 @@ std::string as_json(const harness::ComparisonResult& compared);
 harness::GatePage as_page(const harness::ComparisonResult& compared);
 
 }  // namespace screens
-
-#include "compat/names/verdict_screen.h"

@@ -34,5 +34,3 @@ class BusyHandler {
 std::string holder_of(const std::string& path);
 
 }  // namespace harness
-
-#include "compat/names/busy_handler.h"

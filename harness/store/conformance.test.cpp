@@ -120,7 +120,7 @@ TEST_P(Conformance, GivesBackWhatItWasGiven) {
   EXPECT_EQ(verdicts[0].changed_functions, v.changed_functions);
   EXPECT_EQ(verdicts[0].unmeasured, Unmeasured::none);
   EXPECT_EQ(verdicts[1].unmeasured, Unmeasured::unchanged_code);
-  EXPECT_TRUE(verdicts[1].acknowledged.empty() && verdicts[1].changed_functions.empty());
+  EXPECT_TRUE(verdicts[1].accepted.empty() && verdicts[1].changed_functions.empty());
   EXPECT_EQ(sessions[0].conclusion, conclusion);
   EXPECT_EQ(verdicts[0].change, 0.0953);
   EXPECT_EQ(verdicts[0].confirmed, true);

@@ -15,5 +15,3 @@ void embed_code_hashes(std::string& details, const std::vector<CodeIdentity>& co
 std::vector<CodeIdentity> extract_code_hashes(std::string& details);
 
 }  // namespace harness
-
-#include "compat/names/exported_code_hashes.h"

@@ -19,5 +19,3 @@ Packages packages_of(const Build& build);  // empty if none were stored
 std::string name_in_package(const std::string& benchmark, const std::string& package);
 
 }  // namespace harness
-
-#include "compat/names/benchmark_packages.h"

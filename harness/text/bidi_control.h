@@ -10,5 +10,3 @@ constexpr bool is_bidi_control(char32_t code) {
 }
 
 }  // namespace harness
-
-#include "compat/names/bidi_control.h"

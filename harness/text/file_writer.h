@@ -32,5 +32,3 @@ class FileWriter {
 };
 
 }  // namespace harness
-
-#include "compat/names/file_writer.h"

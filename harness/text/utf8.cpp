@@ -1,5 +1,6 @@
 #include "harness/text/utf8.h"
 
+#include <utf8.h>
 #include <utf8proc.h>
 
 namespace harness {
@@ -11,10 +12,11 @@ Character first_character(std::string_view text) {
   return bytes > 0 ? Character{char32_t(code), std::size_t(bytes)} : Character{0xFFFD, 1};
 }
 
-void append_utf8(std::string& out, char32_t code) {
-  utf8proc_uint8_t bytes[4] = {};
-  const utf8proc_ssize_t size = utf8proc_encode_char(utf8proc_int32_t(code), bytes);
-  out.append(reinterpret_cast<const char*>(bytes), std::size_t(size));
+std::string as_valid_utf8(std::string_view text) {
+  // The library throws if the text ends within a character.
+  std::string valid = utf8::replace_invalid(std::string(text) + ' ');
+  valid.pop_back();
+  return valid;
 }
 
 std::size_t character_width(char32_t code) { return std::size_t(utf8proc_charwidth(utf8proc_int32_t(code))); }

@@ -1,4 +1,4 @@
-// Reads text that may be anything as UTF-8: what is no valid character comes out as U+FFFD. Writes characters, too.
+// Reads text that may be anything as UTF-8: what is no valid character comes out as U+FFFD.
 #pragma once
 
 #include <string>
@@ -14,7 +14,8 @@ struct Character {
 // The character at the beginning of a text that is not empty.
 Character first_character(std::string_view text);
 
-void append_utf8(std::string& out, char32_t code);
+// Replaces each invalid sequence by U+FFFD.
+std::string as_valid_utf8(std::string_view text);
 
 // Returns how many columns a character takes on a terminal: 2 for wide ones such as 漢, and 0 for combining marks.
 std::size_t character_width(char32_t code);

@@ -216,14 +216,6 @@ bool was_accepted_by_scan(const AcceptableSlowdown& slowdown, History& history) 
 
 }  // namespace
 
-void accept_by_trailers(ScanResult& scan, const std::string& project) {
-  if (!allows_trailers(project)) return;
-  for (const AcceptableSlowdown& slowdown : acceptable_slowdowns(scan, nullptr)) {
-    if (slowdown.regression == nullptr || slowdown.regression->state != RegressionState::open) continue;
-    set_acceptance(*slowdown.regression, trailer_note(slowdown, {slowdown.series.benchmark}, project), scan.turns);
-  }
-}
-
 void apply_acceptances(ScanResult& scan, BranchHistory& history, const std::string& project) {
   const BranchLine& line = history.line();
   if (project.empty() || line.commits().empty()) return;

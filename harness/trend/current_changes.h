@@ -51,5 +51,3 @@ std::vector<Block> changed(const ScanResult& scan);
 std::int64_t when_ns(const harness::Point& point);
 
 }  // namespace trend
-
-#include "compat/names/current_changes.h"

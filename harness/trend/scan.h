@@ -57,10 +57,6 @@ ScanResult scan_histories(const ScanRequest& request, harness::History& history)
 // Adds a finding if blame ranges name commits that are missing from the repository containing `project`.
 void find_rewritten(ScanResult& scan, const std::string& project);
 
-// Marks each open regression as accepted if a commit of its range says so (git/trailers.h), and the project allows
-// that.
-void accept_by_trailers(ScanResult& scan, const std::string& project);
-
 // Scans the metrics that the project judges, and marks what it has accepted. All commands read the history this way.
 ScanResult scan_project(ScanRequest request, harness::BranchHistory& history, const std::string& project);
 
@@ -71,5 +67,3 @@ ScanResult update_regressions(harness::BranchHistory& history, const std::string
 void store(ScanResult& scan, harness::History& history);
 
 }  // namespace trend
-
-#include "compat/names/scan.h"

@@ -27,5 +27,3 @@ std::vector<Step> find_steps_in_short_series(std::span<const double> values, dou
 void add_steps_at_ends(std::span<const double> values, double noise, std::vector<Step>& steps);
 
 }  // namespace trend
-
-#include "compat/names/short_series.h"

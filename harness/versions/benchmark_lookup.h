@@ -25,5 +25,3 @@ void refuse_unknown(const std::string& benchmark, const std::vector<std::unique_
 void refuse_several(const std::string& benchmark, const std::vector<std::string>& lanes);
 
 }  // namespace harness
-
-#include "compat/names/benchmark_lookup.h"

@@ -82,5 +82,3 @@ void locate(std::vector<gate::Evidence>& evidence, const std::vector<std::unique
             const std::vector<Rename>& renames);
 
 }  // namespace harness
-
-#include "compat/names/benchmark_selection.h"

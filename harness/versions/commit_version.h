@@ -33,5 +33,3 @@ bool is_commit_specific(const Error& error);
 std::string commit_failure_reason(const Error& error);
 
 }  // namespace harness
-
-#include "compat/names/commit_version.h"

@@ -17,5 +17,3 @@ bool has_local_build(Tools& tools);
 void warn_if_filter_matches_nothing(const MeasurementOptions& measuring, const std::string& benchmark, Tools& tools);
 
 }  // namespace harness
-
-#include "compat/names/preflight.h"

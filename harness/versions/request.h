@@ -80,5 +80,3 @@ Policy in_force(const Policy& policy, const Request& request);
 Layout layout_of(const Request& request, const Policy& in_force);
 
 }  // namespace harness
-
-#include "compat/names/request.h"

@@ -10,6 +10,7 @@
 #include <sstream>
 
 #include "harness/git/checked_git.h"
+#include "harness/git/diff.h"
 #include "harness/git/source_outline.h"
 #include "harness/support/lower_case.h"
 #include "harness/support/temporary.h"
@@ -143,13 +144,9 @@ std::vector<Hunk> hunks_between(const OutlinedLines& before, const OutlinedLines
       git("diff --no-index --text --no-ext-diff --no-textconv --no-color --inter-hunk-context=0 -U0 old new",
           folder.path, {}, 60, Command::Keep::whole);
   std::vector<Hunk> hunks;
-  std::istringstream output(diff.output);
-  for (std::string line; std::getline(output, line);) {
-    if (std::size_t first = 0; std::sscanf(line.c_str(), "@@ -%zu", &first) == 1) {
-      hunks.push_back({std::max<std::size_t>(first, 1) - 1});
-    } else if (!hunks.empty() && (line.starts_with('-') || line.starts_with('+'))) {
-      (line[0] == '-' ? hunks.back().removed : hunks.back().added).push_back(line.substr(1));
-    }
+  for (const FileDiff& file : parse_diff(diff.output)) {
+    for (const DiffHunk& hunk : file.hunks)
+      hunks.push_back({std::size_t(std::max(hunk.old_first, 1) - 1), hunk.lines_with('-'), hunk.lines_with('+')});
   }
   // If git failed, everything counts as edited.
   if (hunks.empty()) hunks.push_back({0, before, after});

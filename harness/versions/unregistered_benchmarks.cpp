@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <regex>
 
+#include "harness/git/diff.h"
 #include "harness/model/notices.h"
 #include "harness/process/language.h"
 
@@ -82,20 +83,12 @@ std::string benchmark_source_pathspecs() {
 }
 
 std::map<std::string, std::vector<std::string>> added_benchmarks(std::string_view diff) {
-  std::map<std::string, std::string> added_text_by_file;
-  std::string file;
-  for (std::size_t at = 0; at < diff.size();) {
-    const std::size_t end = std::min(diff.find('\n', at), diff.size());
-    const std::string_view line = diff.substr(at, end - at);
-    at = end + 1;
-    if (line.starts_with("+++ ")) {
-      file = line.starts_with("+++ b/") ? line.substr(6) : "";
-    } else if (line.starts_with('+') && !file.empty()) {
-      added_text_by_file[file].append(line.substr(1)).append("\n");
-    }
-  }
   std::map<std::string, std::vector<std::string>> added;
-  for (const auto& [path, text] : added_text_by_file) {
+  for (const auto& [old_path, path, hunks] : parse_diff(diff)) {
+    std::string text;
+    for (const DiffHunk& hunk : hunks) {
+      for (const std::string& line : hunk.lines_with('+')) text += line + '\n';
+    }
     const BenchmarkSyntax* const syntax = benchmark_syntax_for(path);
     for (std::size_t at = 0; syntax != nullptr && at < text.size(); at = text.find('\n', at) + 1) {
       if (std::string name = benchmark_declared_at(text, at, *syntax); !name.empty())

@@ -50,5 +50,3 @@ void check_isolation_again(const VersionPair& sides, std::span<const Task> tasks
 std::string ensure_isolation(Version& version, Repository& repository, const Checkout& checkout, Launcher& launcher);
 
 }  // namespace harness
-
-#include "compat/names/version_isolation.h"

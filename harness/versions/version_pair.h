@@ -54,5 +54,3 @@ Selection selection_of(const Request& request, const VersionPair& sides);
 void limit_launches(const MeasurementOptions& measuring, std::vector<SuiteSpec>& suites);
 
 }  // namespace harness
-
-#include "compat/names/version_pair.h"

@@ -6,7 +6,7 @@ if(NOT SWARMPERF_STATIC)
 endif()
 
 set(advice "Build packages on Debian 12. For this machine, scripts/build tool is enough")
-foreach(name dw elf sqlite3 utf8proc xxhash z bz2 lzma c)
+foreach(name archive dw elf sqlite3 utf8proc xxhash z bz2 lzma nettle zstd c)
   find_library(archive_of_${name} lib${name}.a)
   if(NOT archive_of_${name})
     message(FATAL_ERROR "A static program needs lib${name}.a, which isn't installed. ${advice}")
@@ -15,12 +15,8 @@ foreach(name dw elf sqlite3 utf8proc xxhash z bz2 lzma c)
 endforeach()
 set(SQLite3_LIBRARY ${archive_of_sqlite3} CACHE FILEPATH "")
 
-# Newer versions of libelf also decompress with zstd.
-find_library(archive_of_zstd libzstd.a)
-set(decompressors ${archive_of_z} ${archive_of_lzma} ${archive_of_bz2})
-if(archive_of_zstd)
-  list(APPEND decompressors ${archive_of_zstd})
-endif()
+# libarchive and libelf call these.
+set(decompressors ${archive_of_z} ${archive_of_lzma} ${archive_of_bz2} ${archive_of_zstd} ${archive_of_nettle})
 
 # The archives of elfutils 0.192 call functions that none of them defines.
 file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/uses_libdw.cpp CONTENT

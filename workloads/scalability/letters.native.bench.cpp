@@ -47,7 +47,7 @@ agents::Agent ask(agents::Context& self, agents::Address other, std::uint64_t co
 
 template <class Other, class Player>
 std::unique_ptr<Work> exchange_case(Other other, Player player) {
-  auto system = std::make_shared<agents::System>(agents::Plan{.workers = 1, .agents = 64});
+  std::shared_ptr<agents::System> system(new agents::System({.workers = 1, .agents = 64}));
   const agents::Address partner = system->spawn(other);
   return cases::letters_case([=](std::uint64_t count) {
     std::uint64_t received = 0;

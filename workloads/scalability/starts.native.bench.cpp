@@ -15,7 +15,7 @@ agents::Agent start_next(agents::Context& self, std::uint64_t left, std::uint64_
 }
 
 BENCH({.name = "scalability/starts", .clock = Clock::wall, .make = [](const Params&) {
-         auto system = std::make_shared<agents::System>(agents::Plan{.workers = 1, .agents = 64});
+         std::shared_ptr<agents::System> system(new agents::System({.workers = 1, .agents = 64}));
          return cases::letters_case([system](std::uint64_t count) {
            std::uint64_t started = 0;
            system->spawn(start_next, count, &started);

@@ -17,5 +17,3 @@ bool is_program(const Task& task);
 std::vector<gate::Evidence> judge_memory(std::span<const TimeState> states, const Policy& policy);
 
 }  // namespace harness
-
-#include "compat/names/memory_comparison.h"

@@ -54,5 +54,3 @@ SoloCountResults count_alone(const CountingContext& context, const std::vector<S
                              const std::vector<std::string>& lanes, const Selection& selection);
 
 }  // namespace harness
-
-#include "compat/names/counting.h"

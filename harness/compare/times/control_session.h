@@ -33,5 +33,3 @@ std::vector<Finding> judge_controls(std::span<const SelfCheckState> states);
 std::vector<Finding> unfinished_controls(std::span<const SelfCheckState> states);
 
 }  // namespace harness
-
-#include "compat/names/control_session.h"

@@ -18,5 +18,3 @@ std::vector<Finding> core_sharing_notes(std::span<const TimeState> states);
 std::optional<Finding> busy_cores_note(std::span<const TimeState> states, double others_share);
 
 }  // namespace harness
-
-#include "compat/names/core_sharing_notes.h"

@@ -41,5 +41,3 @@ class LaunchBuffer {
 };
 
 }  // namespace harness
-
-#include "compat/names/launch_buffer.h"

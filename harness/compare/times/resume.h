@@ -18,5 +18,3 @@ Session reopen_newest(Store& store, SessionKind kind, const Build& base, const B
 void restore_pairs(Store& store, std::int64_t session, std::span<PairedState* const> states);
 
 }  // namespace harness
-
-#include "compat/names/resume.h"

@@ -162,10 +162,4 @@ void add_go_variables(const std::string& folder, std::map<std::string, std::stri
   variables.try_emplace("PATH", inherited != nullptr ? inherited : "").first->second.insert(0, programs + ":");
 }
 
-std::string go_flags(const std::string& folder) {
-  std::map<std::string, std::string> variables;
-  add_go_variables(folder, variables);
-  return variables.size() == 1 ? variables["GOFLAGS"] : "";
-}
-
 }  // namespace harness

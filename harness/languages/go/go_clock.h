@@ -12,8 +12,6 @@ namespace harness {
 // sets GOROOT and PATH. It changes nothing without the go tool, before Go 1.16, if the user has an -overlay already, or
 // if the source of "testing" isn't as expected.
 void add_go_variables(const std::string& folder, std::map<std::string, std::string>& variables);
-// Returns GOFLAGS if no other variable is needed, and "" otherwise.
-std::string go_flags(const std::string& folder);
 
 // Returns the text of all files that these flags add.
 std::string go_additions();

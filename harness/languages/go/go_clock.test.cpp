@@ -18,6 +18,12 @@
 namespace harness {
 namespace {
 
+std::string go_flags(const std::string& folder) {
+  std::map<std::string, std::string> variables;
+  add_go_variables(folder, variables);
+  return variables["GOFLAGS"];
+}
+
 // These are excerpts from Go 1.19 and 1.23.
 TEST(GoClock, ReplacesTheClockOfBenchmarks) {
   EXPECT_EQ(with_own_time("b.start = time.Now()\n b.duration += time.Since(b.start)"),

@@ -1,6 +1,5 @@
 #include "harness/languages/java/java_hash.h"
 
-#include <functional>
 #include <map>
 #include <set>
 #include <sstream>
@@ -8,48 +7,12 @@
 #include <string>
 #include <string_view>
 
+#include "harness/support/archive.h"
 #include "harness/support/hash_text.h"
-#include "harness/support/inflate.h"
 #include "harness/support/lower_case.h"
 
 namespace harness {
 namespace {
-
-// Reads the files in a jar, which is a zip file (PKWARE's APPNOTE.TXT, section 4.3).
-
-// Throws std::out_of_range if the number extends past the end.
-std::size_t little_endian(std::string_view bytes, std::size_t at, std::size_t size) {
-  std::size_t number = 0;
-  while (size > 0) number = number << 8 | static_cast<unsigned char>(bytes.at(at + --size));
-  return number;
-}
-
-// Calls `on_file` with the name and content of each file. Returns false if the jar is damaged, has more than 65,534
-// files, or has a file larger than 256 MiB.
-bool read_jar(std::string_view jar,
-              const std::function<void(std::string_view name, const std::string& content)>& on_file) try {
-  constexpr std::size_t stored = 0, deflated = 8, zip64_marker = 0xffff, max_bytes = 256 << 20;
-  const auto read_field = [&](std::size_t at, std::size_t size) { return little_endian(jar, at, size); };
-  const std::size_t end = jar.rfind("PK\5\6");
-  if (end == std::string_view::npos || read_field(end + 10, 2) == zip64_marker) return false;
-  std::size_t entry = read_field(end + 16, 4);  // in the central directory
-  for (std::size_t remaining = read_field(end + 10, 2); remaining > 0; --remaining) {
-    const std::size_t header = read_field(entry + 42, 4), method = read_field(entry + 10, 2);
-    if (jar.substr(entry, 4) != "PK\1\2" || jar.substr(header, 4) != "PK\3\4") return false;
-    std::string_view compressed =
-        jar.substr(header + 30 + read_field(header + 26, 2) + read_field(header + 28, 2), read_field(entry + 20, 4));
-    std::string content(method == stored ? compressed : "");
-    if (method == deflated && inflate_onto(content, compressed, DeflateFormat::bare, max_bytes) != InflateStatus::whole)
-      return false;
-    if (content.size() != read_field(entry + 24, 4)) return false;
-    const std::string_view name = jar.substr(entry + 46, read_field(entry + 28, 2));
-    if (!name.ends_with('/')) on_file(name, content);
-    entry += 46 + name.size() + read_field(entry + 30, 2) + read_field(entry + 32, 2);
-  }
-  return entry == end;
-} catch (const std::out_of_range&) {
-  return false;
-}
 
 // Copies a class file without its line numbers (The Java Virtual Machine Specification, chapter 4). Throws
 // std::out_of_range if it's truncated, or has a kind of constant from a later version of Java.
@@ -153,10 +116,12 @@ std::string hash_of_part(std::string_view path, const std::string& content) {
 
 std::string java_hash(std::string_view path, const std::string& content) {
   if (!path.ends_with(".jar")) return hash_of_part(path, content);
-  std::map<std::string_view, std::string> hashes;
-  const bool is_read = read_jar(content, [&](std::string_view name, const std::string& entry_content) {
-    if (!name.starts_with("META-INF/maven/")) hashes[name] += hash_of_part(name, entry_content);
-  });
+  constexpr std::size_t max_file_bytes = 256 << 20;
+  std::map<std::string, std::string> hashes;
+  const bool is_read =
+      read_archive(content, max_file_bytes, [&](const std::string& name, const std::string& entry_content) {
+        if (!name.starts_with("META-INF/maven/")) hashes[name] += hash_of_part(name, entry_content);
+      });
   std::string all;
   for (const auto& [name, hash] : hashes) all.append(name).append("\n").append(hash).append("\n");
   return hash_text(is_read ? all : content);

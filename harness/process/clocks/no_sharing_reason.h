@@ -9,5 +9,3 @@ namespace harness {
 enum class NoSharingReason { nothing, not_loaded, other_clock, several_threads, wrong_clock, collision, tail_metric };
 
 }  // namespace harness
-
-#include "compat/names/no_sharing_reason.h"

@@ -28,7 +28,6 @@ std::int64_t elapsed_without_waiting_ns(const Command& command, const Outcome& o
 
 // Returns why a finished command's times would be wrong on a shared core. It needs one of the two reports above.
 NoSharingReason no_sharing_reason(const Command& command);
-inline NoSharingReason turns_for(const Command& command) { return no_sharing_reason(command); }  // the earlier name
 
 // Checks the clock on this machine: several processes on this core test timed waits, then compute, and compare the
 // clock with their CPU time. It takes a tenth of a second, or ten seconds if a wait hangs.

@@ -42,5 +42,3 @@ class CoreContention {
 };
 
 }  // namespace harness
-
-#include "compat/names/background_load.h"

@@ -15,5 +15,3 @@ namespace harness {
 std::vector<Entry> merge_duplicates(const std::vector<Entry>& entries, std::size_t copies);
 
 }  // namespace harness
-
-#include "compat/names/duplicate_names.h"

@@ -9,6 +9,7 @@
 #include <stdexcept>
 
 #include "harness/support/input_limits.h"
+#include "harness/text/utf8.h"
 
 namespace harness {
 
@@ -112,7 +113,7 @@ SuiteOutput parse_gbench_json(const std::string& text) {
   if (text.empty()) throw std::runtime_error("it wrote no results");
   if (too_deep_json_line(text))
     throw std::runtime_error("its JSON is nested more than " + std::to_string(deepest_nesting) + " levels deep");
-  const json document = json::parse(replace_bare_numbers(text, true), nullptr, false);
+  const json document = json::parse(replace_bare_numbers(as_valid_utf8(text), true), nullptr, false);
   if (document.is_discarded()) {
     const std::size_t last = text.find_last_not_of(" \n\r\t");
     const bool opened =

@@ -76,6 +76,11 @@ TEST(GbenchJson, WhatFailedHasAnErrorThoughItSaidNothing) {
   }
 }
 
+TEST(GbenchJson, ALabelMayBeInLatin1) {
+  const std::string text = entry(R"("real_time":1,"cpu_time":1,"time_unit":"ns","label":"caf)" + std::string("\xe9\""));
+  EXPECT_EQ(parse_gbench_json(text).entries.size(), 1U);
+}
+
 TEST(GbenchJson, RefusesByName) {
   const std::vector<std::pair<std::string, std::string>> cases = {
       {"", "wrote no results"},

@@ -65,5 +65,3 @@ struct RuntimeTraitsRegistration {
 }  // namespace harness
 
 #define RUNTIME_HABITS static const ::harness::RuntimeTraitsRegistration runtime_habits_registration
-
-#include "compat/names/runtime_traits.h"

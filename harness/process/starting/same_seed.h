@@ -16,5 +16,3 @@ namespace harness {
 void set_hash_seeds(Command& command, std::uint32_t seed);
 
 }  // namespace harness
-
-#include "compat/names/same_seed.h"

@@ -11,14 +11,9 @@
 
 namespace harness {
 
-// Runs the command for at most `limit_s` and discards its output. Returns the canonical path of each file that it read
-// or executed in one of `folders` or in a folder of installed packages. The result is empty if the system forbids
-// tracing. Throws Error with exit code 130 or 143 when the harness is interrupted.
-std::vector<std::string> files_opened_by(const Command& command, double limit_s,
-                                         const std::vector<std::string>& folders);
-
 struct WatchedRun {
-  std::vector<std::string> files;    // as files_opened_by() returns them
+  // The canonical path of each file that it read or executed, in one of `folders` or in a folder of installed packages.
+  std::vector<std::string> files;
   std::vector<std::string> folders;  // the folders that it opened, usually to list them
   bool has_succeeded = false;        // it exited with 0 in time
   // The command depends on these paths without having read them: it asked for their status, didn't find them, wrote to
@@ -36,6 +31,9 @@ struct WatchedRun {
   std::vector<std::string> missing = {};  // the whole paths that it looked for in vain
   std::vector<std::string> created = {};  // the files and folders that it made or overwrote
 };
+
+// Runs the command for at most `limit_s`. It finds no files if the system forbids tracing. Throws Error with exit code
+// 130 or 143 when swarmperf is interrupted.
 WatchedRun watched_run(const Command& command, double limit_s, const std::vector<std::string>& folders);
 
 // An executable in which some instructions were replaced by breakpoints: int3 on x86-64, or brk on arm64.

@@ -26,7 +26,7 @@ class OpenedFiles : public testing::Test {
     Command command;
     command.arguments = {"sh", "-c", script};
     command.folder = folder_;
-    return files_opened_by(command, limit_s, folders);
+    return watched_run(command, limit_s, folders).files;
   }
 
   const TemporaryFolder temporary_;
@@ -82,7 +82,7 @@ TEST_F(OpenedFiles, AreReturnedAfterATimeoutOrAFailedStart) {
   EXPECT_THAT(files_opened_by_script("cat a; sleep 60", {folder_}, 0.5), UnorderedElementsAre(folder_ + "/a"));
   Command command;
   command.arguments = {"/nowhere/program"};
-  EXPECT_TRUE(files_opened_by(command, 60, {folder_}).empty());
+  EXPECT_TRUE(watched_run(command, 60, {folder_}).files.empty());
 }
 
 }  // namespace

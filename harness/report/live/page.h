@@ -17,5 +17,3 @@ nlohmann::json read_agent_status(const std::string& path);
 nlohmann::json read_sibling_statuses(const std::string& path);
 
 }  // namespace live
-
-#include "compat/names/page.h"

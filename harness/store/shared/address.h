@@ -31,5 +31,3 @@ std::string trusted_authorities();
 std::string file_name_of(const std::string& address);
 
 }  // namespace harness
-
-#include "compat/names/address.h"

@@ -17,5 +17,3 @@ void append_cell(std::string& line, SharedColumn::Type type, const SQLite::Colum
 void bind_cell(SQLite::Statement& statement, int index, SharedColumn::Type type, const char* cell);
 
 }  // namespace harness
-
-#include "compat/names/copy_format.h"

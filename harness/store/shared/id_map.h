@@ -39,5 +39,3 @@ class IdMap {
 };
 
 }  // namespace harness
-
-#include "compat/names/id_map.h"

@@ -66,5 +66,3 @@ class Server {
 };
 
 }  // namespace harness
-
-#include "compat/names/server.h"

@@ -51,5 +51,3 @@ std::string create_tables_sql(const std::vector<SharedTable>& tables);
 extern const char* const session_stamp;
 
 }  // namespace harness
-
-#include "compat/names/tables.h"

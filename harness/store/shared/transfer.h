@@ -41,5 +41,3 @@ bool has_sessions(const std::string& file);
 bool has_reached_server(const std::string& file);
 
 }  // namespace harness
-
-#include "compat/names/transfer.h"

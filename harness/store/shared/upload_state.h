@@ -44,5 +44,3 @@ class UploadState {
 };
 
 }  // namespace harness
-
-#include "compat/names/upload_state.h"

@@ -90,5 +90,3 @@ class AgentSpawner {
 };
 
 }  // namespace workloads::agents
-
-#include "compat/names/behaviour.h"

@@ -52,5 +52,3 @@ class BlockingPool : public Service {
 };
 
 }  // namespace workloads::agents
-
-#include "compat/names/blocking_pool.h"

@@ -257,5 +257,3 @@ Task<detail::WorkResult<Work>> Context::run_elsewhere(Work work, OnCancel on_can
 }
 
 }  // namespace workloads::agents
-
-#include "compat/names/context.h"

@@ -197,5 +197,3 @@ class Core {
 };
 
 }  // namespace workloads::agents
-
-#include "compat/names/core.h"

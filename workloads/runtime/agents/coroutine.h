@@ -161,5 +161,3 @@ class [[nodiscard]] Task {
 };
 
 }  // namespace workloads::agents
-
-#include "compat/names/coroutine.h"

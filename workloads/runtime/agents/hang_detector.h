@@ -27,5 +27,3 @@ class HangDetector {
 };
 
 }  // namespace workloads::agents
-
-#include "compat/names/hang_detector.h"

@@ -179,5 +179,3 @@ struct Life : Branch {
 };
 
 }  // namespace workloads::agents
-
-#include "compat/names/life.h"

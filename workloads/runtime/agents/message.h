@@ -41,8 +41,7 @@ enum class Kind : std::uint32_t {
   dismissal,
   arrival,
   alarm,
-  offer,            // The sender waits until the mailbox has room for this message.
-  letter = message  // The earlier name.
+  offer  // The sender waits until the mailbox has room for this message.
 };
 // Returns whether receive() returns messages of this kind.
 constexpr bool is_for_receive(Kind kind) { return kind <= Kind::question; }
@@ -146,10 +145,5 @@ class Message {
   std::unique_ptr<TextMessage> received_;
   Missing missing_ = Missing::nothing;
 };
-
-// The earlier names.
-using Parcel = TicketMessage;
-using Envelope = TextMessage;
-using Letter = Message;
 
 }  // namespace workloads::agents

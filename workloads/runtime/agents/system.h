@@ -102,5 +102,3 @@ class System : public AgentSpawner {
 };
 
 }  // namespace workloads::agents
-
-#include "compat/names/system.h"

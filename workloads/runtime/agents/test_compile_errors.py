@@ -32,7 +32,7 @@ Agent agent(Context& self, Address other) {
 
 @pytest.mark.skipif(not shutil.which("g++"), reason="g++ is missing")
 def test_each_mistake_gets_one_message_that_names_it():
-    command = ["g++", "-std=c++20", "-fsyntax-only", f"-I{ROOT}", f"-I{ROOT}/build/release/compat", "-x", "c++", "-"]
+    command = ["g++", "-std=c++20", "-fsyntax-only", f"-I{ROOT}", "-x", "c++", "-"]
     output = subprocess.run(command, input=MISTAKES, capture_output=True, text=True).stderr
     errors = re.findall(r" error: (.*)", output)
     assert len(errors) == 2 and all("has a member of an unsupported type" in error for error in errors), output

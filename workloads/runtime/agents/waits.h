@@ -28,7 +28,6 @@ struct Wait {
   // The steps of await_suspend() are separate functions, so that first_of() can combine several awaitables.
   inline void suspend(std::coroutine_handle<> frame, bool holds, bool is_cancellable = false) const;
   bool keeps_system_running() const { return ticket != any_message || within != forever; }
-  bool holds() const { return keeps_system_running(); }  // the earlier name
   void begin() const {}
 
   Context& self;
@@ -63,7 +62,6 @@ struct NextMessage : Interruptible {
  private:
   Message take_unread_or_none() const;
 };
-using NextLetter = NextMessage;  // The earlier name.
 
 // The awaitable of Context::ask(). It owns the question until it's awaited.
 struct Answer : CancellableWait {
@@ -103,7 +101,6 @@ struct ExitWait : Answer {
   bool await_resume() const { return Answer::await_resume().missing() == Missing::gone; }
   // Returns whether System::run() must keep running.
   bool keeps_system_running() const;
-  bool holds() const { return keeps_system_running(); }  // the earlier name
 };
 
 // The awaitable of Context::sleep().

@@ -25,7 +25,6 @@ struct Message {
   std::uint32_t value = 0;
   std::array<std::uint64_t, 2> proof{};  // one bit for each participant whose vote is attached
 };
-using Letter = Message;  // its name in earlier versions
 
 // The types of messages, and of the timeouts that a participant schedules for itself.
 enum Kind : std::uint16_t {

@@ -42,7 +42,7 @@ function hasRelaxedSimd() {
 const variants = ["relaxed", "simd", "scalar"];  // fastest first
 
 /** @type {Record<string, string[]>} the WebAssembly modules of each tier */
-export const tiers = {core: ["daa", "coordination"], neural: ["neural", "mlp"], advanced: ["crypto", "economics"]};
+const tiers = {core: ["daa", "coordination"], neural: ["neural", "mlp"], advanced: ["crypto", "economics"]};
 
 function assertEngine() {
   if (typeof WebAssembly !== "object" || typeof BigInt64Array !== "function") throw new Error(browserTooOld);

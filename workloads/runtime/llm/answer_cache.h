@@ -54,5 +54,3 @@ class AnswerCache {
 };
 
 }  // namespace workloads::agents
-
-#include "compat/names/answer_cache.h"

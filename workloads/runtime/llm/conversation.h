@@ -97,5 +97,3 @@ class Conversation {
 };
 
 }  // namespace workloads::agents
-
-#include "compat/names/conversation.h"

@@ -127,5 +127,3 @@ class Http : public Service {
 };
 
 }  // namespace workloads::agents
-
-#include "compat/names/http.h"

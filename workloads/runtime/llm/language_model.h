@@ -153,5 +153,3 @@ class LanguageModel {
 };
 
 }  // namespace workloads::agents
-
-#include "compat/names/language_model.h"

@@ -53,5 +53,3 @@ class RateLimiter {
 };
 
 }  // namespace workloads::agents
-
-#include "compat/names/rate_limiter.h"

@@ -33,7 +33,7 @@ EXPECTED = [("tags", "no JSON form"), ("limit", "no JSON form"), ("pages", "no J
 
 @pytest.mark.skipif(shutil.which("g++") is None, reason="g++ is missing")
 def test_each_mistake_causes_one_error_that_names_it() -> None:
-    command = ["g++", "-std=c++20", "-fsyntax-only", "-fno-diagnostics-show-caret", f"-I{ROOT}", f"-I{ROOT}/build/release/compat", "-x", "c++", "-"]
+    command = ["g++", "-std=c++20", "-fsyntax-only", "-fno-diagnostics-show-caret", f"-I{ROOT}", "-x", "c++", "-"]
     output = subprocess.run(command, input=PROGRAM, capture_output=True, text=True, errors="replace").stderr
     reports = [report for report in output.split("In instantiation of")[1:] if "static assertion failed" in report]
     assert output.count("static assertion failed") == output.count("error:") == len(EXPECTED), output

@@ -200,5 +200,3 @@ Tool tool(std::string name, std::string description, Function function, ToolOpti
 }
 
 }  // namespace workloads::agents
-
-#include "compat/names/tool.h"

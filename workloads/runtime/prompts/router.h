@@ -58,5 +58,3 @@ class Router {
 };
 
 }  // namespace workloads::prompts
-
-#include "compat/names/router.h"

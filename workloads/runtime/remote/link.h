@@ -53,5 +53,3 @@ Task<std::unique_ptr<ServerResponse>> ask_server(Context& self, std::shared_ptr<
 const std::string& checked_name(const std::string& name);
 
 }  // namespace workloads::agents
-
-#include "compat/names/link.h"

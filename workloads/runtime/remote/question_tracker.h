@@ -45,7 +45,6 @@ class QuestionTracker {
    protected:
     ~Transport() = default;
   };
-  using Way = Transport;  // The earlier name.
   explicit QuestionTracker(Transport& transport) : way_(transport) {}
 
   // Sends the question to one of the owners of its name.
@@ -107,5 +106,3 @@ class QuestionTracker {
 };
 
 }  // namespace workloads::agents
-
-#include "compat/names/question_tracker.h"

@@ -140,5 +140,3 @@ class Journal {
 };
 
 }  // namespace workloads::agents
-
-#include "compat/names/remote.h"

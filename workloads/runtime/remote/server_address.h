@@ -15,5 +15,3 @@ bool wants_tls(const std::string& list);
 std::string without_credentials(const std::string& list);
 
 }  // namespace workloads::agents
-
-#include "compat/names/server_address.h"

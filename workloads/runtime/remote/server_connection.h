@@ -34,7 +34,6 @@ class ServerConnection {
     void* const message_;  // A natsMsg.
   };
   using Handler = std::function<void(const Incoming&)>;
-  using Hear = Handler;  // The earlier name.
 
   // Throws RemoteError. Calls `poll` periodically.
   ServerConnection(const RemoteOptions& options, std::function<void()> poll, std::uint64_t poll_interval_ns);
@@ -48,7 +47,6 @@ class ServerConnection {
   // the server's "no responders" status.
   enum class By { reader, library };
   class Subscriber;
-  using Ear = Subscriber;  // The earlier name.
   // Subscribes to a subject. `queue` is the name of a queue group whose members share the messages, or null.
   const Subscriber* listen(std::string subject, const char* queue, By by, Handler handler);
   // Unsubscribes once the messages in flight have arrived. close() does so immediately.

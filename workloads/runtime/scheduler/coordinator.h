@@ -32,7 +32,6 @@ class Receiver : private Scheduled {
   friend class Coordinator;
   AgentId id_ = 0;
 };
-using Agent = Receiver;  // The earlier name.
 
 // Whether the caller of run() acts as one of the workers, or only waits for them.
 enum class Caller { works, waits };

@@ -22,7 +22,6 @@ struct MessageHeader {
   std::uint32_t kind = 0;         // left to those who send and receive
   MessageHeader* next = nullptr;  // the mailbox's
 };
-using Message = MessageHeader;  // its name in earlier versions
 
 class Mailbox {
  public:

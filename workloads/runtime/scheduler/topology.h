@@ -29,5 +29,3 @@ struct TreePosition {
 };
 
 }  // namespace workloads::swarm
-
-#include "compat/names/topology.h"

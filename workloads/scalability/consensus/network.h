@@ -18,15 +18,15 @@ class Network {
   Network(double loss, std::uint64_t seed) : lost_below_(std::uint64_t(loss * 4294967296.0)), random_(seed) {}
 
   // Sends it on its way, once or as often as it is lost.
-  void send(Letter letter) {
+  void send(Message letter) {
     std::uint64_t delay_us = latency_min_us + random() % (latency_max_us - latency_min_us);
     for (++letters_; random() >> 32 < lost_below_; ++letters_) delay_us += resend_us;
     post(letter, delay_us);
   }
   // Has a letter come back after `delay_us`: never lost, nor counted.
-  void wake(Letter timer, std::uint64_t delay_us) { post(timer, delay_us); }
+  void wake(Message timer, std::uint64_t delay_us) { post(timer, delay_us); }
   // Takes the next letter and moves the time to it; false where there is none, or none before `end_us`.
-  bool next(Letter& letter, std::uint64_t end_us) {
+  bool next(Message& letter, std::uint64_t end_us) {
     if (waiting_.empty() || waiting_.top().due_us > end_us) return false;
     letter = waiting_.top();
     waiting_.pop();
@@ -40,17 +40,17 @@ class Network {
 
  private:
   struct Later {
-    bool operator()(const Letter& a, const Letter& b) const {
+    bool operator()(const Message& a, const Message& b) const {
       return a.due_us != b.due_us ? a.due_us > b.due_us : a.number > b.number;
     }
   };
-  void post(Letter letter, std::uint64_t delay_us) {
+  void post(Message letter, std::uint64_t delay_us) {
     letter.due_us = now_us_ + delay_us;
     letter.number = posted_++;
     waiting_.push(letter);
   }
 
-  std::priority_queue<Letter, std::vector<Letter>, Later> waiting_;
+  std::priority_queue<Message, std::vector<Message>, Later> waiting_;
   std::uint64_t lost_below_, now_us_ = 0, letters_ = 0;
   Random random_;
   std::uint32_t posted_ = 0;

@@ -17,13 +17,13 @@ struct QuorumSimulation final : Table {
     return unsigned((hash >> 40) % plan.participants);
   }
   bool faulty(unsigned who) const { return who < plan.faulty; }
-  void broadcast(Letter message) override {
+  void broadcast(Message message) override {
     for (unsigned to = 0; to < plan.participants; ++to) {
       message.to = std::uint16_t(to);
       if (to != message.from) network.send(message);
     }
   }
-  void wake(Letter message, std::uint64_t delay_us) override { network.wake(message, delay_us); }
+  void wake(Message message, std::uint64_t delay_us) override { network.wake(message, delay_us); }
   // Each participant proposes its own value, and a faulty one also proposes a second.
   std::uint32_t proposal_of(unsigned id) override { return id + 1; }
   bool is_a_proposal(std::uint32_t value) const override {
@@ -45,7 +45,7 @@ struct QuorumSimulation final : Table {
 class TwoFaced {
  public:
   TwoFaced(QuorumSimulation& simulation, unsigned id) : simulation_(simulation), id_(id) {}
-  void receive(const Letter& message) {
+  void receive(const Message& message) {
     if (message.round < next_round_ || message.kind > precommit) return;
     next_round_ = message.round + 1;
     const unsigned proposer = simulation_.proposer(message.round);
@@ -85,7 +85,7 @@ Decision decide_by_quorum(const ConsensusPlan& plan) {
   for (unsigned id = plan.faulty; id < plan.participants; ++id) honest[id].start(0);
   if (plan.fault == Fault::two_faced && simulation.faulty(simulation.proposer(0)))
     two_faced[simulation.proposer(0)].receive({});
-  Letter message;
+  Message message;
   while (simulation.decision_log.decision.decided < plan.participants - plan.faulty &&
          simulation.network.next(message, minute_us)) {
     if (!simulation.faulty(message.to)) {

@@ -38,7 +38,7 @@ class Meeting {
 
   Decision run() {
     for (unsigned id = plan_.faulty; id < plan_.participants; ++id) ask(id);
-    Letter letter;
+    Message letter;
     while (minutes_.decision.decided < plan_.participants - plan_.faulty && network_.next(letter, minute_us)) {
       if (letter.kind == question) {
         reply(letter);
@@ -66,7 +66,7 @@ class Meeting {
     for (unsigned who = 0; who < plan_.participants; ++who) {
       if (who != id) others_.push_back(std::uint16_t(who));
     }
-    Letter letter{.from = std::uint16_t(id), .kind = question, .round = one.round, .value = one.preferred};
+    Message letter{.from = std::uint16_t(id), .kind = question, .round = one.round, .value = one.preferred};
     for (unsigned i = 0; i < asked_; ++i) {
       std::swap(others_[i], others_[i + network_.random() % (others_.size() - i)]);
       letter.to = others_[i];
@@ -75,7 +75,7 @@ class Meeting {
     network_.wake({.from = letter.from, .to = letter.from, .kind = timeout, .round = letter.round}, timeout_us);
   }
 
-  void reply(const Letter& asked) {
+  void reply(const Message& asked) {
     std::uint32_t value = all_[asked.to].preferred;
     if (faulty(asked.to)) {
       if (plan_.fault == Fault::silent) return;

@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <numeric>
+#include <pugixml.hpp>
 #include <set>
 #include <span>
 
@@ -14,7 +15,6 @@
 #include "harness/formats/adapters/users_options.h"
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
-#include "harness/formats/xml.h"
 #include "harness/process/adapter.h"
 #include "harness/process/clocks/fair_clock/clock_readings.h"
 #include "harness/support/whole_file.h"
@@ -231,27 +231,22 @@ std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& 
 }
 
 // Describes the first failed assertion or exception with its location, or returns "".
-std::string failure_in(const XmlElement& element) {
-  for (const XmlElement& child : element.children) {
-    const std::string location = fmt::format(" at {}:{}", child.attribute("filename"), child.attribute("line"));
-    if (child.name == "Exception" || child.name == "Failure" || child.name == "FatalErrorCondition")
-      return child.text + location;
-    if (std::string inside = failure_in(child); !inside.empty()) return inside;
-    const XmlElement* const original = child.child("Original");
-    if (original != nullptr && child.attribute("success") == "false")
-      return fmt::format("{}({}){}", child.attribute("type"), original->text, location);
-  }
-  return "";
+std::string failure_in(const pugi::xml_document& document) {
+  const pugi::xml_node failure =
+      document.select_node("//Exception | //Failure | //FatalErrorCondition | //*[@success='false']/Original").node();
+  if (!failure) return "";
+  const bool is_assertion = std::string_view(failure.name()) == "Original";
+  const pugi::xml_node place = is_assertion ? failure.parent() : failure;
+  const std::string what = is_assertion ? fmt::format("{}({})", place.attribute("type").value(), failure.child_value())
+                                        : failure.child_value();
+  return fmt::format("{} at {}:{}", what, place.attribute("filename").value(), place.attribute("line").value());
 }
 
 // The last lines of output are only the end of the XML, so the reason has to be parsed from the whole document.
 std::string why_failed(const Outcome& outcome) {
-  try {
-    const XmlElement run = parse_xml(outcome.output);
-    return outcome.output.find("<TestCase") == std::string::npos ? no_benchmark_message : failure_in(run);
-  } catch (const BadFormat&) {
-    return "";
-  }
+  pugi::xml_document document;
+  if (!document.load_string(outcome.output.c_str(), pugi::parse_default | pugi::parse_trim_pcdata)) return "";
+  return outcome.output.find("<TestCase") == std::string::npos ? no_benchmark_message : failure_in(document);
 }
 
 // Returns the test cases that failed or never ended, each with the slash that follows it in a benchmark's name. After a
@@ -262,8 +257,11 @@ std::vector<std::string> failed_tests(const AdapterRequest&, const Outcome& outc
   std::vector<std::string> parts;
   for (std::size_t at = xml.find(start); at != std::string::npos;) {
     const std::size_t next = xml.find(start, at + 1), name_end = xml.find('"', at + start.size());
-    if (name_end != std::string::npos && xml.find("<OverallResult success=\"true\"", at) >= next)
-      parts.push_back(parse_xml(xml.substr(at, name_end - at) + "\"/>").attribute("name") + "/");
+    if (name_end != std::string::npos && xml.find("<OverallResult success=\"true\"", at) >= next) {
+      pugi::xml_document tag;
+      tag.load_string((xml.substr(at, name_end - at) + "\"/>").c_str());
+      parts.push_back(tag.first_child().attribute("name").value() + std::string("/"));
+    }
     at = next;
   }
   return parts;

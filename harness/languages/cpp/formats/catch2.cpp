@@ -4,29 +4,31 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <pugixml.hpp>
 
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
 #include "harness/formats/repeated_names.h"
 #include "harness/formats/skipped_records.h"
-#include "harness/formats/xml.h"
+#include "harness/support/input_limits.h"
 
 namespace harness::catch2_format {
 namespace {
 
 constexpr const char* lane = "native";
 
-void read_benchmark(const std::string& name, const XmlElement& from, Launch& launch) {
+void read_benchmark(const std::string& name, pugi::xml_node from, Launch& launch) {
   const std::string error_prefix = fmt::format("'{}': ", name.substr(0, 60));
-  if (const XmlElement* failed = from.child("failed")) throw BadFormat(error_prefix + failed->attribute("message"));
-  const XmlElement* mean = from.child("mean");
-  if (mean == nullptr) throw BadFormat(error_prefix + "<mean> is missing");
-  const std::string text = mean->attribute("value");
+  if (const pugi::xml_node failed = from.child("failed"))
+    throw BadFormat(error_prefix + failed.attribute("message").value());
+  const pugi::xml_node mean = from.child("mean");
+  if (!mean) throw BadFormat(error_prefix + "<mean> is missing");
+  const std::string text = mean.attribute("value").value();
   char* end = nullptr;
   const double value = std::strtod(text.c_str(), &end);
   if (text.empty() || *end != 0) throw BadFormat(error_prefix + "<mean> is not a number");
   const ForeignUnit unit = foreign_unit("ns");
-  const std::int64_t iterations = std::strtoll(from.attribute("iterations").c_str(), nullptr, 10);
+  const std::int64_t iterations = from.attribute("iterations").as_llong();
   launch.samples.push_back(
       foreign_sample(foreign_series(name, "time", unit, lane), {value}, unit, error_prefix, iterations));
   launch.benchmarks.push_back(name);
@@ -38,16 +40,18 @@ struct Reader {
   RepeatedNames names = {};
 
   // Benchmarks are nested in a test case or in its sections. `parent_path` is the path to `element`.
-  void read_all(const std::string& parent_path, const XmlElement& element) {
-    for (const XmlElement& child : element.children) {
-      const std::string child_name = child.attribute("name");
-      if (child.name == "BenchmarkResults") {
+  void read_all(const std::string& parent_path, pugi::xml_node element, int depth = 0) {
+    if (depth > deepest_nesting)
+      throw BadFormat(fmt::format("the XML is nested more than {} levels deep", deepest_nesting));
+    for (const pugi::xml_node child : element.children()) {
+      const std::string kind = child.name(), child_name = child.attribute("name").value();
+      if (kind == "BenchmarkResults") {
         const std::string name = names.next(parent_path + "/" + child_name);  // failed ones are numbered, too
         skipped.attempt(name, [&] { read_benchmark(name, child, launch); });
-      } else if (child.name == "TestCase") {
-        read_all(child_name, child);
+      } else if (kind == "TestCase") {
+        read_all(child_name, child, depth + 1);
       } else {
-        read_all(child.name == "Section" ? parent_path + "/" + child_name : parent_path, child);
+        read_all(kind == "Section" ? parent_path + "/" + child_name : parent_path, child, depth + 1);
       }
     }
   }
@@ -74,7 +78,13 @@ std::string without_other_markup(std::string_view xml) {
 std::vector<Record> read(const Input& input) {
   Record record = import_record(input.path, "unknown machine (Catch2)");
   Reader reader;
-  reader.read_all("", parse_xml(without_other_markup(input.text)));
+  const std::string xml = without_other_markup(input.text);
+  pugi::xml_document document;
+  if (const pugi::xml_parse_result result = document.load_buffer(xml.data(), xml.size()); !result) {
+    const auto line = 1 + std::ranges::count(xml.substr(0, std::size_t(result.offset)), '\n');
+    throw BadFormat(fmt::format("line {}: {}", line, result.description()));
+  }
+  reader.read_all("", document);
   const bool has_samples = !reader.launch.samples.empty();
   record.findings = std::move(reader.names.findings);
   reader.skipped.tell(record, has_samples);

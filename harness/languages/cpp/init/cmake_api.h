@@ -47,5 +47,3 @@ bool uses_ninja(const CMakeRequest& request);
 CMakeProject query_cmake(const CMakeRequest& request);
 
 }  // namespace setup
-
-#include "compat/names/cmake_api.h"

@@ -26,5 +26,3 @@ std::vector<std::string> workaround_options(const std::string& error, const std:
 std::string option_for_old_project(const std::string& error);
 
 }  // namespace setup
-
-#include "compat/names/cmake_options.h"

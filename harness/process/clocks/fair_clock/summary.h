@@ -40,5 +40,3 @@ void sum_up(const ThreadActivity& thread);
 std::int64_t processor_time_ns();
 
 }  // namespace fair_clock
-
-#include "compat/names/summary.h"

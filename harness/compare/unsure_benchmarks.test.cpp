@@ -1,15 +1,20 @@
 // A small plan may have one benchmark that stays unsure; what withholds a verdict is named with what would settle it.
-#include "harness/gate/unsure.h"
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <cmath>
 
+#include "harness/compare/conclusion.h"
 #include "harness/gate/decide.h"
+#include "harness/gate/unsure.h"
 
 namespace gate {
 namespace {
+
+std::vector<harness::Finding> withheld_by(std::span<const harness::Verdict> verdicts, bool strict,
+                                          bool is_gate = true) {
+  return advice_for_unsure(verdicts, withholding(verdicts, strict), is_gate);
+}
 
 using harness::Exit;
 using harness::Verdict;
@@ -47,7 +52,7 @@ TEST(Unsure, ToWhatUnsureOnesAddUp) {
     std::vector<Verdict> session(c.same, verdict("same"));
     session.insert(session.end(), c.unsure, verdict("unsure", c.hi));
     const std::string what = std::to_string(c.same) + " same, " + std::to_string(c.unsure) + " unsure";
-    EXPECT_EQ(exits(session, c.strict, true).front(), c.exit) << what;
+    EXPECT_EQ(harness::exits_for(session, c.strict, true).front(), c.exit) << what;
     EXPECT_EQ(withheld_by(session, c.strict).size(), c.exit == Exit::ok ? 0 : c.unsure > 3 ? 1 : c.unsure) << what;
   }
 }
@@ -99,12 +104,12 @@ TEST(Unsure, AllThatVaryTooMuchGetTheSameTolerance) {
 TEST(Unsure, WhatCannotHaveBecomeSlowerWithholdsNothing) {
   for (const double hi : {-0.08, 0.0, 0.04}) {
     const std::vector<Verdict> all(12, verdict("unsure", hi));
-    EXPECT_EQ(exits(all, false, true).front(), Exit::ok) << hi;
-    EXPECT_EQ(exits(all, true, true).front(), Exit::no_verdict) << "strict";
+    EXPECT_EQ(harness::exits_for(all, false, true).front(), Exit::ok) << hi;
+    EXPECT_EQ(harness::exits_for(all, true, true).front(), Exit::no_verdict) << "strict";
   }
   std::vector<Verdict> mixed(9, verdict("unsure", -0.08));
   mixed.push_back(verdict("unsure", 0.06));
-  EXPECT_EQ(exits(mixed, false, true).front(), Exit::ok) << "one of ten may be open";
+  EXPECT_EQ(harness::exits_for(mixed, false, true).front(), Exit::ok) << "one of ten may be open";
   mixed.push_back(verdict("unsure", 0.11));
   const auto findings = withheld_by(mixed, false);
   ASSERT_EQ(findings.size(), 1u);
@@ -133,7 +138,7 @@ TEST(Unsure, LessThanANanosecondWithholdsNothing) {
     std::vector<Verdict> session(9, verdict("same"));
     session.push_back(verdict("unsure", c.hi));
     session.back().base_median = c.base_s;
-    EXPECT_EQ(exits(session, false, true).front(), c.exit) << c.base_s << " s, " << c.hi;
+    EXPECT_EQ(harness::exits_for(session, false, true).front(), c.exit) << c.base_s << " s, " << c.hi;
   }
 }
 
@@ -197,6 +202,31 @@ TEST(Unsure, SaysWhyAndWhatWouldSettleIt) {
     EXPECT_EQ(withheld_by(std::vector{verdict("slower"), c.v}, false).at(0).text, reported[0].text)
         << "this gate fails";
   }
+}
+
+TEST(Exits, AnUnsureIntervalThatReachesTwiceTheTolerance) {
+  harness::Verdict v;
+  v.series.kind = "time";
+  v.verdict = "unsure";
+  v.tolerance = 1;
+  std::vector<harness::Verdict> session(20);
+  for (auto& other : session) other.verdict = "same";
+  for (const auto& [hi, exit] : {std::pair(2.9, harness::Exit::ok), {3.1, harness::Exit::no_verdict}}) {
+    v.hi = std::log(hi);
+    session[0] = v;
+    EXPECT_EQ(harness::exits_for(session, false, true).front(), exit) << hi;
+  }
+}
+
+TEST(Exits, WhereAControlFailedNothingIsSlower) {
+  std::vector<harness::Verdict> session(2);
+  session[0].verdict = "slower";
+  session[1].verdict = "same";
+  EXPECT_EQ(harness::exits_for(session, false, true), std::vector{harness::Exit::regression});
+  EXPECT_EQ(harness::exits_for(session, false, false), std::vector{harness::Exit::no_verdict});
+  session[1].verdict = "failed";
+  EXPECT_EQ(harness::exits_for(session, false, false),
+            (std::vector{harness::Exit::benchmark, harness::Exit::no_verdict}));
 }
 
 }  // namespace

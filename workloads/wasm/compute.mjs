@@ -1,2 +1,0 @@
-// Moved; kept for programs that import it from here.
-export * from "../runtime/js/compute.mjs";
