@@ -29,6 +29,7 @@
 #include "harness/runs/session_details.h"
 #include "harness/text/step_listener.h"
 #include "harness/versions/file_footprints.h"
+#include "harness/versions/version_isolation.h"
 
 namespace harness {
 namespace {
@@ -289,6 +290,8 @@ MeasuredComparison measure_comparison(const PlannedComparison& planned, std::spa
     MeasuredComparison measured = run_stages({context, with_rule, listed}, planned, start);
     refuse_vanished_versions(planned.sides);
     return measured;
+  } catch (const NeedsIsolation&) {
+    throw;  // A build that's out of date has been deleted on purpose.
   } catch (const std::exception&) {
     refuse_vanished_versions(planned.sides);
     throw;

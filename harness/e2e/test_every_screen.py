@@ -72,7 +72,7 @@ CASES = {
     "faster": (two_commits(SLOWER, SAME), 0, "passed", "Gate passed: agents/spawn is 17 % faster, 1 same", "PASS", 0),
     "accepted": (two_commits(SAME, SLOWER, acknowledged=ACCEPTED), 0, "accepted", "Gate passed: agents/spawn is 20 % slower, as accepted", "PASS", 0),
     "since release": (since_release, 1, "slower than release", "Gate failed: since the last release, agents/spawn is 20 % slower", "FAIL", 1),
-    "no verdict": (two_commits({"a": 1000}, {"a": "1000 30,-25"}), 3, "unsure", "No verdict: the benchmark is unsure", "NO VERDICT", 1),
+    "no verdict": (two_commits({"a": 1000}, {"a": "1000 15,-15,15"}), 3, "unsure", "No verdict: the benchmark is unsure", "NO VERDICT", 1),
     "self-check": (broken_self_check, 3, "self-check failed", "No verdict: the self-check of this session failed", "NO VERDICT", 1),
     "crashed": (two_commits(SAME, SAME | {"core/dot": "wrong"}), 5, "not run",
                 "Gate failed: core/dot did not run (head: wrong result)", "FAIL", 1),

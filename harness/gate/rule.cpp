@@ -178,7 +178,12 @@ Step next_step(const Observations& seen) {
   if (seen.has_slower_plain_pairs && seen.pairs > 0) return {Phase::switching_to_long};
   if (is_slower_by_mean(seen) && seen.judged.judgement.call != Call::suspect) return {};
   const Step step = step_by_typical_pairs(seen);
-  return step.phase == Phase::done ? follow_up_of_slow_runs(seen) : step;
+  if (step.phase == Phase::done) return follow_up_of_slow_runs(seen);
+  // A few slow runs can make a suspect, but new pairs, which are judged by their ranks, would hardly confirm it.
+  const bool are_most_runs_unchanged =
+      step.phase == Phase::confirming && stats::median(seen.judged.differences) < seen.judged.tolerance / 2;
+  const Step follow_up = are_most_runs_unchanged ? follow_up_of_slow_runs(seen) : Step();
+  return follow_up.phase == Phase::done ? step : follow_up;
 }
 
 bool is_slower_by_mean(const Observations& seen) {

@@ -96,7 +96,8 @@ gate::Observations observations_of(const PairedState& state, const gate::Judged&
           .unsure_blocks = state.is_self_check() || state.measured.pairs.empty() ||
                            (is_gated && gate::fails_on(rule.policy, primary_sample(state.measured.pairs[0][1]).series,
                                                        Shown::unsure)),
-          .ends_if_pairs_agree = ends_if_pairs_agree(state, rule),
+          // Four runs of a quick program agree in one gate of three, even if every fourth run is slow.
+          .ends_if_pairs_agree = task.min_pairs == 0 && ends_if_pairs_agree(state, rule),
           .is_gated = is_gated,
           .has_relative_differences = state.metric_series() != nullptr,
           .has_slower_plain_pairs = state.long_runs.paired.task.order != nullptr,
