@@ -133,3 +133,29 @@ def test_go_runs_for_a_second_on_all_processors_and_in_order(theirs):
     commit(theirs, {"shop.go": shop.format("if calls > 700000 && processors > 1 && isFilled { return 9000 }")})
     result, rows = gate(theirs, "--no-cause")
     assert result.code == 1 and "judged by plain runs" in rows["BenchmarkFind"]["note"], result.out + result.err
+
+
+@pytest.mark.parametrize("is_filled", [False, True], ids=["empty", "filled by the user"])
+def test_a_program_that_caches_in_the_home_folder_gets_a_first_run(theirs, tmp_path, is_filled):
+    (cache := tmp_path / "home/.cache/shop").mkdir(parents=True)
+    (tmp_path / "home/.shoprc").write_text("10")
+    if is_filled:
+        (cache / "index").write_text("10")
+    theirs.environment["HOME"] = str(tmp_path / "home")
+    script = ("steps=$(cat ~/.cache/shop/index 2> /dev/null || {{ mkdir -p ~/.cache/shop; cp ~/.shoprc ~/.cache/shop/index && echo {}; }})\n"
+              "echo METRIC steps=$steps\n")
+    toml = 'schema = 1\n[[suite]]\nname = "steps"\nkind = "metric"\nbetter = "less"\nexact = true\ncommand = "sh shop.sh"\n'
+    commit(theirs, {"bench.toml": toml, "shop.sh": script.format(100)})
+    commit(theirs, {"shop.sh": script.format(500)})
+    result = theirs.call("gate", "--base", "HEAD~1", "--json")
+    assert result.code == 1 and result.verdicts()["steps (first run)"] == "slower", result.out + result.err
+    assert (cache / "index").read_text() == "10"
+
+
+def test_a_quick_script_does_not_pass_because_its_first_runs_agree(theirs, tmp_path):
+    """Its slow runs only begin after the first twelve, as happens by chance with a cost in every fourth run."""
+    script = f'echo >> {tmp_path}/$1; runs=$(wc -l < {tmp_path}/$1); echo "METRIC time=$((1000 + runs % 2 + (runs > 12 && runs % 2) * $2))"\n'
+    (tmp_path / "shop.sh").write_text(script)
+    result = theirs.call("gate", "--kind", "metric", "--better", "less", "--json", "--base-suite", f"sh {tmp_path}/shop.sh old 0",
+                         "--head-suite", f"sh {tmp_path}/shop.sh new 9000")
+    assert result.code == 1, result.out + result.err

@@ -35,6 +35,7 @@
 #include "harness/support/script_files.h"
 #include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"
+#include "harness/versions/home_cache.h"
 #include "harness/versions/stored_footprints.h"
 
 namespace harness {
@@ -112,7 +113,8 @@ double untraced_operation_s(const Arm& arm, const Benchmark& benchmark) {
 // With `operation_s`, the benchmark does as many operations as in its long pair, however long that takes.
 WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, const VersionFolders& folders,
                       RecordedCalls calls, Footprint& footprint, double operation_s = 0) {
-  const std::vector<std::string> watched = folders.watched();
+  const std::vector<std::string> watched =
+      is_whole_program(arm.suite.kind) ? with_home_cache(folders.watched()) : folders.watched();
   if (arm.suite.kind == SuiteKind::server) {
     return trace_server(arm.suite, benchmarks, [&](Command server) {
       avoid_claimed_cores(server);
@@ -356,8 +358,9 @@ Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchma
     for (const auto paths : {&WatchedRun::files, &WatchedRun::folders, &WatchedRun::probed})
       std::ranges::copy(first.*paths, std::back_inserter(run.*paths));
   }
+  footprint.keeps_files =
+      is_whole_program(arm.suite.kind) && (extract_home_cache(run, folders.watched()) || has_left_own_files(arm.suite));
   add_trace(run, arm, folders, footprint);
-  footprint.keeps_files = is_whole_program(arm.suite.kind) && has_left_own_files(arm.suite);
   for (const std::string& path : footprint.read) {
     // The trace doesn't show writes to an open file, or the target of a rename.
     std::error_code removed;

@@ -87,13 +87,21 @@ class KeptFiles {
     run(prepared.command(), prepared.limits());
   }
 
+  // A script may read its own results, to append to them.
+  bool is_result_file(const std::string& path) const {
+    namespace fs = std::filesystem;
+    return (fs::path(suite_.folder) / suite_.numbers.file).lexically_normal() ==
+           fs::path(footprints_->folders().root) / path;
+  }
+
   // Returns the tracked files that a trial both read and changed, as a formatter does.
   std::set<std::string> rewritten_inputs() const {
     std::set<std::string> paths;
     for (const Footprint* trial : trials_) {
       for (const std::string& path : trial->rewritten) {
         const auto found = footprints_->manifest().find(path);
-        if (found != footprints_->manifest().end() && found->second.is_tracked) paths.insert(path);
+        if (found != footprints_->manifest().end() && found->second.is_tracked && !is_result_file(path))
+          paths.insert(path);
       }
     }
     return paths;
@@ -107,7 +115,7 @@ class KeptFiles {
     run_once();
     new_files_.emplace();
     for (const auto& [path, entry] : scan_checkout(footprints_->folders().root, {}, before)) {
-      if (!before.contains(path) && !is_python_bytecode(path)) new_files_->insert(path);
+      if (!before.contains(path) && !is_python_bytecode(path) && !is_result_file(path)) new_files_->insert(path);
     }
     return *new_files_;
   }
@@ -135,7 +143,7 @@ void add_first_run(Version& base, const SuiteSpec& before, Version& head, const 
   if (!are_in_tree && !new_files.are_in_own_folders() && !(is_old_trial_enough && old_files.are_in_own_folders()))
     return;
   tools.listener.remark(fmt::format("note: {0} keeps files in {1}, so it's also compared without them, as \"{0}{2}\"",
-                                    now.name, are_in_tree ? "its folder" : "TMPDIR or XDG_CACHE_HOME",
+                                    now.name, are_in_tree ? "its folder" : "TMPDIR or the user's cache",
                                     first_run_suffix));
   // The change may have moved the files, so each version is cleared of its own.
   base.suites.push_back(

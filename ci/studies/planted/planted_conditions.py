@@ -93,7 +93,8 @@ PROGRAMS = Language(
         "mostly_faster_and_sometimes_far_slower": case({"shop.py": (
             "import random\n\nEXTRA = 0\nsum(range(int(3e6 * (1 + EXTRA * (7 if random.random() < 0.2 else -0.4)))))\n")}, "shop.py", runs=60),
         "index_beside_its_input": case({"shop.py": (
-            "import os\n\nEXTRA = 0\nif not os.path.exists('data/items.index'):\n    open('data/new.index', 'w').write(str(sum(range(3000000 * (1 + 2 * EXTRA)))))\n"
+            "import os\n\nEXTRA = 0\nif not os.path.exists('data/items.index'):\n"
+            "    open('data/new.index', 'w').write(str(sum(range(3000000 * (1 + 2 * EXTRA)))))\n"
             "    os.rename('data/new.index', 'data/items.index')\nprint(open('data/items.index').read())\n")}, "shop.py"),
     })
 

@@ -1,9 +1,11 @@
 #include "harness/process/starting/private_folders.h"
 
+#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <tuple>
 #include <vector>
 
@@ -73,9 +75,23 @@ class OwnFolders {
   }
   const std::string& short_temporary_path() const { return link_.empty() ? temporary.path : link_; }
 
+  // Returns a copy of the user's home, which consists of links.
+  const std::string& home_with_own_cache(const fs::path& users_home) const {
+    std::call_once(has_home_, [&] {
+      const fs::path home = home_.emplace().path;
+      std::error_code ignored;
+      fs::create_directory_symlink(cache.path, home / ".cache", ignored);
+      for (const fs::directory_entry& entry : fs::directory_iterator(users_home, ignored))
+        fs::create_symlink(entry.path(), home / entry.path().filename(), ignored);
+    });
+    return home_->path;
+  }
+
   const TemporaryFolder temporary, cache;
 
  private:
+  mutable std::once_flag has_home_;
+  mutable std::optional<TemporaryFolder> home_;
   std::string link_;
 };
 
@@ -117,6 +133,8 @@ void use_own_folders(Command& command, const SuiteSpec& suite) {
     fs::create_directory(folder->path, ignored);  // the suite may have removed it
   command.added["TMPDIR"] = folders.short_temporary_path();
   command.added["XDG_CACHE_HOME"] = folders.cache.path;
+  if (const char* const home = std::getenv("HOME"); home != nullptr && measures_first_runs(suite))
+    command.added["HOME"] = folders.home_with_own_cache(home);
   keep_tool_caches(command, suite);
   command.measured = true;  // Only the launcher finds and ends a child that has called setsid().
   // Git sets these for its hooks. They would lead a benchmark from its version's repository to the user's.
@@ -125,6 +143,11 @@ void use_own_folders(Command& command, const SuiteSpec& suite) {
 
 std::string second_temporary_folder(const SuiteSpec& suite) {
   return folders_of_version(suite, FolderUse::second_process).short_temporary_path();
+}
+
+bool is_cache_of_tool(const std::string& path) {
+  return std::ranges::any_of(
+      tool_caches, [&](const ToolCache& each) { return (path + "/").starts_with(each.folder + std::string("/")); });
 }
 
 bool has_left_own_files(const SuiteSpec& suite) {

@@ -18,10 +18,13 @@ void use_own_folders(Command& command, const SuiteSpec& suite);
 std::string second_temporary_folder(const SuiteSpec& suite);
 
 // A suite whose `prepare` command begins with this line has a second pair of folders, which are emptied before each of
-// its runs.
+// its runs. Its HOME has links to the user's files, but ~/.cache leads to its own folder.
 inline constexpr const char* empty_own_folders = ": empty the folders of this version";
 inline bool measures_first_runs(const SuiteSpec& suite) { return suite.prepare.starts_with(empty_own_folders); }
 inline constexpr const char* first_run_suffix = " (first run)";
+
+// Whether a tool that starts suites, such as go or uv, keeps this path, which is relative to the user's cache folder.
+bool is_cache_of_tool(const std::string& path);
 
 // Whether the suite has left anything in its folders, apart from what a runtime keeps there for itself.
 bool has_left_own_files(const SuiteSpec& suite);
