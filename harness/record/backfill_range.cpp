@@ -22,7 +22,7 @@
 #include "harness/record/earlier_code.h"
 #include "harness/record/heap_figures.h"
 #include "harness/record/least_changes.h"
-#include "harness/record/solo_timing.h"
+#include "harness/record/timing.h"
 #include "harness/runs/branch_history.h"
 #include "harness/runs/configuration.h"
 #include "harness/runs/configuration_name.h"
@@ -292,7 +292,7 @@ class Backfill {
     std::vector<BenchmarkFailure> failures;
     if (const auto tasks = is_timed_ ? timed_tasks(prepared, code) : std::vector<TimedTask>(); !tasks.empty()) {
       failures =
-          time_alone({tools_, effort_, random_, seed_, is_counted_ ? 0.5 * limit_s : limit_s, request_.launches}, tasks)
+          time_build({tools_, effort_, random_, prepared.session->id(), is_counted_ ? 0.5 * limit_s : limit_s, request_.launches}, {tasks})
               .failures;
     }
     std::vector<Word<Metric>> followed = request_.metrics;
@@ -312,7 +312,7 @@ class Backfill {
   std::vector<TimedTask> timed_tasks(const PreparedCommit& prepared, BuildCode& code) {
     std::vector<TimedTask> tasks = stored_.tasks_of(*prepared.session, prepared.tasks);
     for (TimedTask& t : tasks) t.code = code.identity(*t.task.base_arm, t.task.base);
-    reuse_launches(tasks, nearest_runs(prepared.position), tools_.store);
+    reuse_launches(tasks, prepared.session->id(), nearest_runs(prepared.position), tools_.store);
     return tasks;
   }
 

@@ -65,7 +65,7 @@ std::vector<TimedTask> StoredBackfill::tasks_of(const OpenSession& session, cons
   }
   std::vector<TimedTask> timed;
   for (const Task& t : tasks)
-    timed.push_back({t, session.id(), taken[{t.base_arm->listing.lane, t.base.impl, t.base.name}]});
+    timed.push_back({t, taken[{t.base_arm->listing.lane, t.base.impl, t.base.name}]});
   return timed;
 }
 

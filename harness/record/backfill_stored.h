@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/model/model.h"
-#include "harness/record/solo_timing.h"
+#include "harness/record/timing.h"
 #include "harness/runs/open_session.h"
 #include "harness/store/store.h"
 

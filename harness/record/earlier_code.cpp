@@ -45,7 +45,7 @@ void reuse_surveys(const Version& version, BuildCode& code, std::span<const Task
   }
 }
 
-void reuse_launches(std::vector<TimedTask>& tasks, std::span<const Session> runs, Store& store) {
+void reuse_launches(std::vector<TimedTask>& tasks, std::int64_t session, std::span<const Session> runs, Store& store) {
   for (const Session& run : runs) {
     if (tasks.empty()) return;
     const std::vector<CodeIdentity> codes = code_history(store.history()).code_of(run.head->key);
@@ -61,7 +61,7 @@ void reuse_launches(std::vector<TimedTask>& tasks, std::span<const Session> runs
       });
       const auto is_usable = [](const Launch& launch) { return launch.failure.empty() && !launch.samples.empty(); };
       if (copies.empty() || !std::ranges::all_of(copies, is_usable)) return false;
-      if (timed.taken == 0) store.add(timed.session, copies);
+      if (timed.taken == 0) store.add(session, copies);
       return true;
     });
   }

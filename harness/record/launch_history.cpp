@@ -10,10 +10,8 @@ namespace harness {
 namespace {
 
 constexpr double coverage = 0.95;
-
-bool are_near(double a, double b, const Precision& wanted = {}) {
-  return std::abs(a - b) <= wanted.same * std::min(std::abs(a), std::abs(b));
-}
+constexpr double precision = 0.05;       // the half-width of the typical launch's interval, as a fraction
+constexpr std::size_t min_launches = 3;  // A comparison with an earlier run needs this many.
 
 }  // namespace
 
@@ -30,28 +28,23 @@ void LaunchHistory::add(const Launch& launch) {
   }
 }
 
-bool LaunchHistory::suffice(const Precision& wanted) const {
-  if (primary_.empty()) return false;
-  const auto primary = medians_.find(primary_);
-  if (expected_ && primary != medians_.end() && are_near(primary->second[0], *expected_)) return true;
-  if (has_one_value_ && !wanted.from_single_values) return false;
+bool LaunchHistory::suffice() const {
+  if (primary_.empty() || has_one_value_) return false;
   return std::ranges::all_of(medians_, [&](const auto& metric) {
     const std::vector<double>& values = metric.second;
-    if (std::int64_t(values.size()) < wanted.fewest) return false;
+    if (values.size() < min_launches) return false;
     const auto interval = stats::level_interval(values, coverage);
-    return interval->hi - interval->lo <= 2 * wanted.share * std::abs(stats::median(values));
+    return interval->hi - interval->lo <= 2 * precision * std::abs(stats::median(values));
   });
 }
 
-bool LaunchHistory::confirm(const Launch& launch, const Precision& wanted) const {
-  const double median = stats::median(primary_sample(launch).values);
+bool LaunchHistory::confirm(const Launch& launch) const {
   const auto primary = medians_.find(primary_);
-  if (primary == medians_.end()) return expected_ && are_near(median, *expected_);
-  return are_near(median, stats::median(primary->second), wanted);
+  if (primary == medians_.end()) return false;
+  const double own = stats::median(primary_sample(launch).values), typical = stats::median(primary->second);
+  return std::abs(own - typical) <= precision * std::min(std::abs(own), std::abs(typical));
 }
 
-bool LaunchHistory::differ_from(const Launch& launch, const Precision& wanted) const {
-  return medians_.contains(primary_) && !confirm(launch, wanted);
-}
+bool LaunchHistory::differ_from(const Launch& launch) const { return medians_.contains(primary_) && !confirm(launch); }
 
 }  // namespace harness

@@ -8,8 +8,6 @@
 #include <set>
 
 #include "harness/model/platforms.h"
-#include "harness/targets/gaps.h"
-#include "harness/targets/target_tally.h"
 #include "harness/versions/target_suites.h"
 
 namespace harness {
@@ -28,7 +26,6 @@ bool needs_finer_clock(const Task& task) {
 
 struct OfferedPlaces {
   std::vector<budget::Place> all = {};
-  std::vector<budget::Place> quick = {};   // a browser takes seconds to start, so must-haves that need one come later
   std::set<std::string> best = {};         // the default platforms of the project's own suites
   std::set<std::string> for_targets = {};  // the platforms of suites that exist only for targets
 };
@@ -40,17 +37,10 @@ OfferedPlaces offered_places(std::span<const budget::Budget> targets, std::span<
         uses_default_platform(task) && std::ranges::count(targets, task.base.name, &budget::Budget::benchmark) > 0;
     const bool is_target_only = is_for_targets(task.base_arm->suite);
     if (!is_on_demand(task) || is_named) places.all.push_back(place_of_task(task));
-    if (!is_on_demand(task) && !is_target_only) places.quick.push_back(place_of_task(task));
     if (uses_default_platform(task) && !is_target_only) places.best.insert(task.base_arm->listing.lane);
     if (is_target_only) places.for_targets.insert(task.base_arm->listing.lane);
   }
   return places;
-}
-
-budget::Gaps needed_by(const std::vector<budget::Budget>& targets, const std::vector<budget::Place>& offered,
-                       const std::set<std::string>& best) {
-  const std::vector<BudgetResult> unmeasured(targets.size());
-  return budget::gaps_of(targets, unmeasured, offered, best);
 }
 
 std::vector<budget::Place> places_on(const std::set<std::string>& lanes, std::vector<budget::Place> places) {
@@ -109,49 +99,6 @@ std::vector<Need> needs_of(std::span<const budget::Budget> targets, std::span<co
   for (const budget::Budget& row : chart_rows)
     std::ranges::move(needs_at(row, on_chart_lanes, places.all, true), std::back_inserter(needs));
   return needs;
-}
-
-PlanForTargets plan_for_targets(const std::vector<budget::Budget>& targets, std::vector<Task> offered,
-                                const Selection& selection, std::span<const budget::Budget> chart_rows) {
-  const OfferedPlaces places = offered_places(targets, offered);
-  std::vector<budget::Budget> must_haves;
-  std::ranges::copy_if(targets, std::back_inserter(must_haves),
-                       [](const budget::Budget& b) { return b.tier == must_have; });
-  const std::set<budget::Place> must_have_places = needed_by(must_haves, places.quick, places.best).places;
-  std::set<budget::Place> needed;
-  for (const Need& need : needs_of(targets, chart_rows, offered))
-    needed.insert({need.own, need.other.value_or(need.own)});
-
-  PlanForTargets plan{.beyond = needed_by(targets, places.all, places.best).beyond};
-  for (Task& task : offered) {
-    const bool is_selected_anyway = uses_default_platform(task) && !is_for_targets(task.base_arm->suite) &&
-                                    selected(*task.base_arm, task.base, selection);
-    if (must_have_places.contains(place_of_task(task))) {
-      plan.first.push_back(std::move(task));
-    } else if (is_selected_anyway || needed.contains(place_of_task(task))) {
-      plan.then.push_back(std::move(task));
-    }
-  }
-  return plan;
-}
-
-std::string must_haves_summary(const std::vector<budget::Budget>& targets, const Scorecard& card) {
-  std::size_t met = 0, all = 0;
-  std::vector<std::string> missed, unsure;
-  const std::vector<const BudgetResult*> distinct = budget::missed_must_haves(card);
-  for (std::size_t i = 0; i < targets.size(); ++i) {
-    const BudgetResult& result = card.budgets[i];
-    if (targets[i].tier != must_have || !result.value || !result.repeats.empty()) continue;
-    ++all;
-    met += result.status == TargetStatus::met;
-    const std::string text = fmt::format("{} ({})", result.title, result.target);
-    if (std::ranges::count(distinct, &result) > 0) missed.push_back(text);
-    if (result.status == TargetStatus::unsure) unsure.push_back(text);
-  }
-  std::string line = fmt::format("must-haves  {} of {} are met", met, all);
-  if (!missed.empty()) line += fmt::format("; missed: {}", fmt::join(missed, ", "));
-  if (!unsure.empty()) line += fmt::format("; unsure: {}", fmt::join(unsure, ", "));
-  return line;
 }
 
 }  // namespace harness

@@ -1,5 +1,5 @@
-// Plans a run that answers every target and fills every chart. It adds the platforms that targets compare with, suites
-// that exist only for targets, and on-demand benchmarks that a target names. The must-haves are measured first.
+// Finds what a run has to measure to answer every target and fill every chart. That includes the platforms that targets
+// compare with, suites that exist only for targets, and on-demand benchmarks that a target names.
 #pragma once
 
 #include <memory>
@@ -15,11 +15,6 @@
 namespace harness {
 
 inline constexpr int must_have = 1;  // the tier
-
-struct PlanForTargets {
-  std::vector<Task> first = {}, then = {};
-  std::vector<std::string> beyond = {};  // ids of targets that nothing here can measure
-};
 
 budget::Place place_of_task(const Task& task);
 bool is_on_demand(const Task& task);
@@ -41,13 +36,5 @@ struct Need {
 // target needs that platform anyway.
 std::vector<Need> needs_of(std::span<const budget::Budget> targets, std::span<const budget::Budget> chart_rows,
                            std::span<const Task> offered);
-
-// Picks from `offered` the tasks that `selection` includes anyway, and those that targets and charts need.
-PlanForTargets plan_for_targets(const std::vector<budget::Budget>& targets, std::vector<Task> offered,
-                                const Selection& selection, std::span<const budget::Budget> chart_rows = {});
-
-// Returns a one-line summary of the must-haves: how many are met, and which are missed or unsure, with their
-// values.
-std::string must_haves_summary(const std::vector<budget::Budget>& targets, const Scorecard& card);
 
 }  // namespace harness

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <set>
 
 namespace harness {
 namespace {
@@ -36,19 +37,19 @@ budget::Budget target(const std::string& id, const std::string& benchmark, int t
   return b;
 }
 
-std::vector<std::string> names(const std::vector<Task>& tasks) {
-  std::vector<std::string> names;
-  for (const Task& task : tasks) names.push_back(task.base.name + " " + task.base_arm->listing.lane);
+std::set<std::string> needed(const std::vector<budget::Budget>& targets, const Platforms& platforms) {
+  std::set<std::string> names;
+  for (const Need& need : needs_of(targets, {}, platforms.offered)) {
+    for (const budget::Place& place : {need.own, need.other.value_or(need.own)}) names.insert(place.benchmark + " " + place.lane);
+  }
   return names;
 }
 
-TEST(PlanForTargets, PutsMustHavesFirstAndAddsOnlyComparedPlatforms) {
+TEST(PlanForTargets, AddsOnlyComparedPlatforms) {
   const Platforms platforms;
   std::vector<budget::Budget> targets = {target("quick", "relu", 1), target("vectors", "dot", 2)};
   targets[1].versus = "lane=native/scalar";
-  const PlanForTargets plan = plan_for_targets(targets, platforms.offered, {});
-  EXPECT_THAT(names(plan.first), ElementsAre("relu native/avx2"));
-  EXPECT_THAT(names(plan.then), UnorderedElementsAre("dot native/avx2", "agents native/avx2", "dot native/scalar"));
+  EXPECT_THAT(needed(targets, platforms), UnorderedElementsAre("relu native/avx2", "dot native/avx2", "dot native/scalar"));
 }
 
 TEST(PlanForTargets, StartsABrowserOnlyForBenchmarksComparedWithIt) {
@@ -56,10 +57,7 @@ TEST(PlanForTargets, StartsABrowserOnlyForBenchmarksComparedWithIt) {
   std::vector<budget::Budget> targets = {target("alike", "d*", 1)};
   targets[0].differs_from = "lane=chromium/simd";
   targets[0].lane = "native/avx2";
-  const PlanForTargets plan = plan_for_targets(targets, platforms.offered, {});
-  EXPECT_TRUE(plan.first.empty()) << "it takes too long for the first answer";
-  EXPECT_THAT(names(plan.then),
-              UnorderedElementsAre("dot native/avx2", "relu native/avx2", "agents native/avx2", "dot chromium/simd"));
+  EXPECT_THAT(needed(targets, platforms), UnorderedElementsAre("dot native/avx2", "dot chromium/simd"));
 }
 
 TEST(PlanForTargets, ChartsUseABrowserOnlyIfATargetNeedsIt) {
@@ -83,11 +81,8 @@ TEST(PlanForTargets, ChartsUseABrowserOnlyIfATargetNeedsIt) {
 
 TEST(PlanForTargets, IncludesOnDemandBenchmarksByNameButNotByPattern) {
   const Platforms platforms;
-  const PlanForTargets by_name = plan_for_targets({target("size", "huge", 3)}, platforms.offered, {});
-  EXPECT_THAT(names(by_name.then),
-              UnorderedElementsAre("huge native/avx2", "dot native/avx2", "relu native/avx2", "agents native/avx2"));
-  EXPECT_EQ(names(plan_for_targets({target("all", "*", 3)}, platforms.offered, {}).then).size(), 3u);
-  EXPECT_THAT(plan_for_targets({target("gone", "none", 1)}, platforms.offered, {}).beyond, ElementsAre("gone"));
+  EXPECT_THAT(needed({target("size", "huge", 3)}, platforms), ElementsAre("huge native/avx2"));
+  EXPECT_EQ(needed({target("all", "*", 3)}, platforms).size(), 3u);
 }
 
 }  // namespace

@@ -7,10 +7,12 @@
 #include <string>
 #include <tuple>
 #include <utility>
+#include <array>
 
 #include "harness/model/platforms.h"
 #include "harness/pairing/exclusive_runs.h"
 #include "harness/versions/target_suites.h"
+#include "harness/pairing/groups.h"
 
 namespace harness {
 namespace {
@@ -36,14 +38,21 @@ bool needs_whole_machine(const Task& task) {
   return needs_exclusive_run(task) || (!fits_one_core(task) && !is_unaffected_by_load(task));
 }
 
+// A native suite reads a benchmark's metrics after every batch unless it's given the number of iterations, and that
+// number is the same for all benchmarks of a process.
+bool can_share_process(const Task& task) {
+  if (needs_exclusive_run(task) || has_very_slow_operation(task) || !task.base.single_threaded) return false;
+  return runs_in_browser(task) || (task.base.clock == cpu_clock && (task.base.metrics.empty() || !runs_natively(task)));
+}
+
 // A native launch that may count for a history gets a process of its own, as in any other run. That costs little.
-bool can_join_process(const Task& task, bool is_quiet) {
-  return can_share_process(task) && !(is_quiet && runs_natively(task));
+bool can_join_process(const RoundTask& t, bool is_quiet) {
+  return t.is_on_request && can_share_process(t.task) && !(is_quiet && runs_natively(t.task));
 }
 
 // Before a benchmark's first launch, the result is a guess that lets potentially long jobs start early.
 double expected_launch_s(const RoundTask& t) {
-  if (t.operation_s > 0) return t.launch_s;
+  if (t.launch_s > 0) return t.launch_s;
   if (has_very_slow_operation(t.task) || is_unaffected_by_load(t.task)) return 10;
   return runs_natively(t.task) ? 0.05 : 0.1;
 }
@@ -58,9 +67,10 @@ class RoundPlanner {
 
   void add_ratio(std::size_t own, std::size_t other) {
     const Task &a = tasks_[own].task, &b = tasks_[other].task;
-    const bool is_quiet = needs_whole_machine(a) || needs_whole_machine(b) || tasks_[other].is_bound;
+    const bool is_calibrated = !tasks_[own].is_on_request || !tasks_[other].is_on_request;
+    const bool is_quiet = needs_whole_machine(a) || needs_whole_machine(b) || tasks_[other].is_bound || is_calibrated;
     RoundJob job{.is_quiet = is_quiet, .first = {own, other}};
-    const bool can_group = can_join_process(a, is_quiet) && can_join_process(b, is_quiet) && a.base.name == b.base.name;
+    const bool can_group = can_join_process(tasks_[own], is_quiet) && can_join_process(tasks_[other], is_quiet) && a.base.name == b.base.name;
     if (can_group && a.base_arm == b.base_arm) {
       job.method = JobMethod::one_process;
     } else if (can_group && a.base_arm->listing.lockstep && b.base_arm->listing.lockstep) {
@@ -76,7 +86,7 @@ class RoundPlanner {
   // Adds the request to the job of its line chart, and returns false if it has none.
   bool add_to_chart(const RoundRequest& request) {
     const std::size_t group = tasks_[request.own].chart_group, other = request.other.value_or(request.own);
-    if (group == 0 || tasks_[other].chart_group != group) return false;
+    if (group == 0 || tasks_[other].chart_group != group || tasks_[other].state != TaskState::ready) return false;
     const auto [found, is_new] = by_chart_.try_emplace(group, parts_.size());
     if (is_new) parts_.push_back({.is_quiet = true});
     std::vector<std::size_t>& members = parts_[found->second].first;
@@ -87,10 +97,16 @@ class RoundPlanner {
   }
 
   void add_value(std::size_t own) {
-    if (has_value_.contains(own)) return;
+    if (!has_value_.insert(own).second) return;
     const RoundTask& t = tasks_[own];
+    if (!t.is_on_request) {
+      // The first launch runs alone, so that it shows whether another core changes the time of the later ones.
+      const bool is_first_launch = t.state == TaskState::ready && t.taken == 0;
+      calibrated_[is_first_launch || !may_run_concurrently(t)].push_back(own);
+      return;
+    }
     const bool is_quiet = t.has_history || needs_whole_machine(t.task);
-    add({.method = can_join_process(t.task, is_quiet) ? JobMethod::one_process : JobMethod::own_processes,
+    add({.method = can_join_process(t, is_quiet) ? JobMethod::one_process : JobMethod::own_processes,
          .is_quiet = is_quiet,
          .first = {own}});
   }
@@ -121,10 +137,20 @@ class RoundPlanner {
       all.push_back(std::move(part));
     }
     std::ranges::stable_sort(all, std::greater<>(), &RoundJob::expected_s);
+    for (const bool is_quiet : {false, true}) add_calibrated_jobs(is_quiet, all);
     return all;
   }
 
  private:
+  void add_calibrated_jobs(bool is_quiet, std::vector<RoundJob>& all) const {
+    const std::vector<std::size_t>& chosen = calibrated_[is_quiet];
+    for (const auto& group : groups_of(chosen, [&](std::size_t i) -> const Task& { return tasks_[i].task; })) {
+      const bool is_ready = tasks_[chosen[group[0]]].state == TaskState::ready;
+      all.push_back({.method = is_ready ? JobMethod::as_calibrated : JobMethod::calibration, .is_quiet = is_quiet});
+      for (const std::size_t i : group) all.back().first.push_back(chosen[i]);
+    }
+  }
+
   // Method, quiet, brief, both arms, and a string with the other properties that have to match.
   using GroupKey = std::tuple<JobMethod, bool, bool, const Arm*, const Arm*, std::string>;
 
@@ -176,6 +202,7 @@ class RoundPlanner {
   std::map<std::tuple<const Arm*, std::string, bool>, std::size_t> by_name_;
   std::map<std::size_t, std::size_t> by_chart_;
   std::set<std::size_t> has_value_;
+  std::array<std::vector<std::size_t>, 2> calibrated_;  // values for all cores, and quiet ones
 };
 
 }  // namespace
@@ -185,15 +212,14 @@ bool has_exact_value(const Task& task) {
                              [](const MetricInfo& metric) { return metric.primary && metric.exact; });
 }
 
-// A native suite reads a benchmark's metrics after every batch unless it's given the number of iterations, and that
-// number is the same for all benchmarks of a process.
-bool can_share_process(const Task& task) {
-  if (needs_exclusive_run(task) || has_very_slow_operation(task) || !task.base.single_threaded) return false;
-  return runs_in_browser(task) || (task.base.clock == cpu_clock && (task.base.metrics.empty() || !runs_natively(task)));
+bool can_measure(const RoundRequest& request, std::span<const RoundTask> tasks) {
+  return std::ranges::all_of(request.members(), [&](std::size_t i) { return tasks[i].state == TaskState::ready; });
 }
 
+bool may_run_concurrently(const RoundTask& task) { return !task.must_run_alone && fits_one_core(task.task); }
+
 bool counts_for_value(const RoundTask& task, const RoundJob& job) {
-  return !task.has_history || (job.is_quiet && job.method != JobMethod::lockstep);
+  return !task.has_history || !task.is_on_request || (job.is_quiet && job.method != JobMethod::lockstep);
 }
 
 std::vector<RoundJob> plan_round(std::span<const RoundTask> tasks, std::span<const RoundRequest> requests) {

@@ -14,10 +14,8 @@
 #include "harness/git/sources.h"
 #include "harness/impact/code_identities.h"
 #include "harness/model/notices.h"
-#include "harness/pairing/groups.h"
 #include "harness/process/machine/machine.h"
 #include "harness/record/plan_for_targets.h"
-#include "harness/record/target_timing.h"
 #include "harness/runs/open_session.h"
 #include "harness/support/error.h"
 #include "harness/targets/charts.h"
@@ -94,52 +92,22 @@ std::vector<std::unique_ptr<Arm>> arms_for_targets(Tools& tools, std::vector<Unl
   return arms;
 }
 
-// Node and browsers start slowly, so this makes copies of their arms that run several benchmarks in one process. It's
-// used if a rough answer suffices. Such benchmarks are never compared between versions, so they need no fixed number of
-// iterations.
-class GroupingArms {
- public:
-  const Arm* of(const Arm* arm) {
-    if (arm->listing.start_s < slow_start_s) return arm;
-    const auto [found, is_new] = arms_.try_emplace(arm, *arm);
-    if (is_new) {
-      found->second.listing.fixed_iterations = false;
-      found->second.listing.takes_several = true;
-    }
-    return &found->second;
-  }
-
- private:
-  std::map<const Arm*, Arm> arms_;  // keyed by the original arm
-};
-
-struct NeededTasks {
-  std::vector<Need> needs = {};
-  std::vector<Task> in_rounds = {};  // for the needs
-  std::vector<Task> alone = {};      // suites without a declaration can't measure briefly or take turns on request
-};
-
-NeededTasks needed_tasks(const std::vector<budget::Budget>& targets, const std::vector<budget::Budget>& chart_rows,
-                         const std::vector<Task>& offered) {
-  std::set<budget::Place> declared, in_rounds, alone;
-  for (const Task& task : offered) {
-    if (task.base_arm->listing.declared) declared.insert(place_of_task(task));
-  }
-  NeededTasks needed;
-  for (const Need& need : needs_of(targets, chart_rows, offered)) {
-    const budget::Place other = need.other.value_or(need.own);
-    const bool is_declared = declared.contains(need.own) && declared.contains(other);
-    (is_declared ? in_rounds : alone).insert({need.own, other});
-    if (is_declared) needed.needs.push_back(need);
-  }
-  if (in_rounds.empty() && alone.empty())
+TimingPlan plan_with_targets(const budget::Targets& targets, const std::vector<std::unique_ptr<Arm>>& arms,
+                             const Selection& selection, bool is_only_for_targets) {
+  const std::string project = find_project(".");
+  Selection with_on_demand = selection;
+  with_on_demand.on_demand = true;
+  TimingPlan plan{.targets = targets.budgets, .offered = tasks_of(arms, with_on_demand)};
+  plan.needs = needs_of(plan.targets, budget::chart_rows(budget::charts_of(project.empty() ? "." : project)), plan.offered);
+  if (is_only_for_targets && plan.needs.empty())
     throw Error(Exit::usage,
                 "nothing to measure: no target or chart uses these benchmarks; list the targets: swarmperf targets");
-  for (const Task& task : offered) {
-    if (in_rounds.contains(place_of_task(task))) needed.in_rounds.push_back(task);
-    if (alone.contains(place_of_task(task))) needed.alone.push_back(task);
+  for (const Task& task : plan.offered) {
+    const bool is_usual_platform = task.base_arm->lane_arguments.empty() && !is_for_targets(task.base_arm->suite);
+    if (!is_only_for_targets && is_usual_platform && selected(*task.base_arm, task.base, selection))
+      plan.selected.push_back({task});
   }
-  return needed;
+  return plan;
 }
 
 Finding no_time_for(const std::vector<std::string>& benchmarks) {
@@ -193,36 +161,24 @@ RunResult run_alone(const RunRequest& request, Tools& tools) {
     throw Error(Exit::usage, "nothing to measure: no target uses any suite; list the targets: swarmperf targets");
   }
   if (suites.empty()) suites = {arms.front()->suite};  // The build is described by a suite.
-  std::vector<Task> tasks, must_have_tasks;
-  NeededTasks needed;
+  TimingPlan plan;
   if (follows_targets) {
-    const std::string project = find_project(".");
-    const std::vector<budget::Budget> chart_rows =
-        budget::chart_rows(budget::charts_of(project.empty() ? "." : project));
-    Selection with_on_demand = selection;
-    with_on_demand.on_demand = true;
-    if (request.is_for_targets) {
-      needed = needed_tasks(targets.budgets, chart_rows, tasks_of(arms, with_on_demand));
-      tasks = std::move(needed.alone);
-    } else {
-      PlanForTargets plan = plan_for_targets(targets.budgets, tasks_of(arms, with_on_demand), selection, chart_rows);
-      must_have_tasks = std::move(plan.first);
-      tasks = std::move(plan.then);
-    }
+    plan = plan_with_targets(targets, arms, selection, request.is_for_targets);
   } else {
-    tasks = tasks_of(arms, selection);
+    std::vector<Task> chosen = tasks_of(arms, selection);
+    if (request.gaps) keep_scorecard_gaps(chosen, tools);
+    for (Task& task : chosen) plan.selected.push_back({std::move(task)});
   }
-  if (request.gaps) keep_scorecard_gaps(tasks, tools);
-  std::vector<Finding> duplicates = duplicate_name_findings(must_have_tasks);
-  std::ranges::move(duplicate_name_findings(tasks), std::back_inserter(duplicates));
+  const std::vector<Task> tasks = plan.tasks();
+  const std::vector<Finding> duplicates = duplicate_name_findings(tasks);
+
   const auto claim = tools.launcher.claim_machine([&](const std::string& line) { tools.listener.say(line); });
   Build build = build_here(suites, tools.store.path());
   const std::optional<Finding> commit_warning = leave_out_doubtful_commit(suites, tools.store, build);
   warn_about_untracked_files(build, tools);
   OpenSession session(tools.store, {SessionKind::run, std::nullopt, std::nullopt, build, seed, "{}"});
   BuildCode code = code_in_place({build, suites});
-  for (const std::vector<Task>* batch : {&needed.in_rounds, &must_have_tasks, &tasks})
-    keep_code(tools.store, build, code, *batch, Side::solo);
+  keep_code(tools.store, build, code, tasks, Side::solo);
   RunResult result;
   SoloCountResults counted;
   if (should_count) {
@@ -244,55 +200,11 @@ RunResult run_alone(const RunRequest& request, Tools& tools) {
     counted.findings.insert(counted.findings.end(), more.begin(), more.end());
   if (commit_warning) counted.findings.insert(counted.findings.begin(), *commit_warning);
   for (const Finding& f : counted.findings) tools.store.add(session.id(), f);
-  const auto scorecard = [&] {
-    // The scorecard ignores running sessions, so close this one for a moment.
-    tools.store.end(session.id(), SessionState::partial);
-    Scorecard card = budget::scorecard(targets, tools.store, session.record().machine.machine_class);
-    tools.store.reopen(session.id(), session.record().machine.fingerprint);
-    return card;
-  };
-  GroupingArms grouping_arms;
-  bool are_must_haves_done = must_have_tasks.empty();  // until then, only must-haves are measured again
-  const auto still_unclear = [&]() -> std::function<bool(const Task&)> {
-    std::vector<budget::Budget> relevant_targets = targets.budgets;
-    std::vector<BudgetResult> results = scorecard().budgets;
-    if (!are_must_haves_done) {
-      std::erase_if(results, [](const BudgetResult& r) { return r.tier != must_have; });
-      std::erase_if(relevant_targets, [](const budget::Budget& b) { return b.tier != must_have; });
-    }
-    const std::set<budget::Place> places = budget::deciding_places(relevant_targets, results);
-    return [places](const Task& task) { return places.contains(place_of_task(task)); };
-  };
-  const auto time_batch = [&](std::vector<Task>& batch, double batch_limit_s) {
-    std::vector<TimedTask> timed_tasks;
-    for (Task& task : batch) {
-      const bool has_history = !covers_all_targets || has_own_history(task);
-      if (!has_history) task.base_arm = grouping_arms.of(task.base_arm);
-      timed_tasks.push_back(
-          {.task = std::move(task), .session = session.id(), .wanted = has_history ? Precision() : rough});
-    }
-    const Deadline start = tools.launcher.now();
-    TimingContext context{tools, effort, random, seed, batch_limit_s, request.launches};
-    if (!targets.budgets.empty()) context.still_unclear = still_unclear;
-    TimingResult timing = time_alone(context, std::move(timed_tasks));
-    if (limit_s > 0) limit_s = std::max(1.0, limit_s - seconds_since(tools.launcher, start));
+  if (timed) {
+    TimingResult timing = time_build({tools, effort, random, session.id(), limit_s, request.launches}, plan);
     std::ranges::move(timing.failures, std::back_inserter(result.failures));
     if (!timing.left_out.empty()) tools.store.add(session.id(), no_time_for(timing.left_out));
-  };
-  if (!needed.needs.empty()) {
-    const Deadline start = tools.launcher.now();
-    std::ranges::move(
-        time_in_rounds({tools, random, seed, session.id(), targets.budgets, limit_s}, needed.in_rounds, needed.needs),
-        std::back_inserter(result.failures));
-    if (limit_s > 0) limit_s = std::max(1.0, limit_s - seconds_since(tools.launcher, start));
   }
-  if (timed && !must_have_tasks.empty()) {
-    time_batch(must_have_tasks,
-               limit_s * double(must_have_tasks.size()) / double(must_have_tasks.size() + tasks.size()));
-    tools.listener.say(must_haves_summary(targets.budgets, scorecard()));
-    are_must_haves_done = true;
-  }
-  if (timed && !tasks.empty()) time_batch(tasks, limit_s);
   for (const UnlistedSuite& each : unlisted) {
     if (unlisted_are_failures)
       result.failures.push_back(

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/record/solo_timing.h"
+#include "harness/record/timing.h"
 #include "harness/runs/summary.h"
 #include "harness/versions/measurement_tools.h"
 #include "harness/versions/request.h"
@@ -18,7 +18,7 @@ struct RunRequest {
   std::int64_t launches = 0;  // per benchmark; 0: the default, or what the time limit allows
   std::vector<Word<Metric>> metrics = {Metric::time};
   bool gaps = false;  // only what the scorecard lacks, in every lane that it needs
-  // Measures only what targets and charts use, in rounds (target_timing.h). `suite`, `launches` and lanes must be
+  // Measures only what targets and charts use, until each target is decided. `suite`, `launches` and lanes must be
   // unset.
   bool is_for_targets = false;
   std::string kept_build =

@@ -78,20 +78,6 @@ class Suites final : public Launcher {
   Deadline now_ = {};
 };
 
-class RecordingRunListener final : public Listener {
- public:
-  explicit RecordingRunListener(const Suites& suites) : suites_(suites) {}
-  void say(const std::string& line) override {
-    lines.push_back(line);
-    if (line.starts_with("must-haves")) launched_before_answer = suites_.launched.size();
-  }
-  std::vector<std::string> lines;
-  std::size_t launched_before_answer = 0;
-
- private:
-  const Suites& suites_;
-};
-
 class Runs : public testing::Test {
  protected:
   Runs() {
@@ -110,13 +96,11 @@ class Runs : public testing::Test {
   const TemporaryFolder folder_;
   const std::unique_ptr<Store> store_ = open_sqlite(folder_.path + "/x.db", Access::write);
   Suites suites_;
-  RecordingRunListener listener_{suites_};
+  Listener listener_;
 };
 
-TEST_F(Runs, AnswerTheMustHavesFirstAndMeasureWhatTargetsCompare) {
+TEST_F(Runs, MeasureWhatTargetsCompare) {
   const RunResult result = run();
-  EXPECT_THAT(listener_.lines, testing::Contains("must-haves  1 of 1 are met"));
-  EXPECT_EQ(listener_.launched_before_answer, 2u) << "of dot alone, whose trial counts";
   const std::set<std::string> measured(suites_.launched.begin(), suites_.launched.end());
   EXPECT_THAT(measured, testing::UnorderedElementsAre("dot native/avx2", "relu native/avx2", "relu native/scalar",
                                                       "sort native/avx2"))
@@ -135,7 +119,7 @@ TEST_F(Runs, MeasureOnlyTheRequestedBenchmarks) {
             std::set<std::string>{"sort native/avx2"});
 }
 
-TEST_F(Runs, LeaveTimeForOtherBenchmarksAfterTheMustHaves) {
+TEST_F(Runs, DivideATimeLimitAmongAllBenchmarks) {
   RunRequest request;
   request.measuring.time_limit_s = 400;
   run(request);

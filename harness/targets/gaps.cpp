@@ -25,18 +25,4 @@ Gaps gaps_of(std::span<const budget::Budget> budgets, std::span<const harness::B
   return gaps;
 }
 
-std::set<Place> deciding_places(std::span<const Budget> budgets, std::span<const harness::BudgetResult> results) {
-  std::set<Place> places;
-  for (std::size_t i = 0; i < budgets.size(); ++i) {
-    const std::string& worst = results[i].benchmark;  // "core/dot/f32/n=1024 native/avx2"
-    const std::size_t space = worst.rfind(' ');
-    if (!is_gap(budgets[i], results[i]) || !results[i].value || !results[i].doubt.empty() || space == worst.npos)
-      continue;
-    const Place place{worst.substr(0, space), budgets[i].impl, worst.substr(space + 1)};
-    places.insert(place);
-    if (const std::string arm = compared_with(budgets[i]); !arm.empty()) places.insert(arm_of(place, arm));
-  }
-  return places;
-}
-
 }  // namespace budget

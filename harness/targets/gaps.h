@@ -21,7 +21,4 @@ struct Gaps {
 Gaps gaps_of(std::span<const Budget> budgets, std::span<const harness::BudgetResult> results,
              const std::vector<Place>& offered, const std::set<std::string>& best);
 
-// Returns the benchmarks that decide the unsure targets: the worst one of each, and the one that it's compared with.
-std::set<Place> deciding_places(std::span<const Budget> budgets, std::span<const harness::BudgetResult> results);
-
 }  // namespace budget

@@ -1,5 +1,5 @@
 // Tests timing without pairs: which launches are taken, on which core, and which of them count. No process is started.
-#include "harness/record/solo_timing.h"
+#include "harness/record/timing.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -78,22 +78,20 @@ class TwoCores final : public Core {
 
 class TimedAlone : public testing::Test {
  protected:
-  TimingResult time(std::int64_t launches = 0, const std::string& impl = "own", const Precision& wanted = {}) {
+  TimingResult time(std::int64_t launches = 0) {
     std::vector<TimedTask> tasks;
     for (const auto& [name, times] : script_.benchmarks) {
-      TimedTask& t = tasks.emplace_back(TimedTask{.task = {}, .session = target_session_});
+      TimedTask& t = tasks.emplace_back(TimedTask{});
       t.task.base.name = name;
       t.task.base.suite_name = name.substr(name.find(':') + 1);  // without the suite's prefix
       t.task.base_arm = &arm_;
-      t.task.base.impl = impl;
       t.task.base.clock = clock_;
-      t.wanted = wanted;
     }
     TwoCores launcher(script_);
     Tools tools{*store_, launcher, *active_listener_};
     const Effort effort;
     Random random(1);
-    return time_alone({tools, effort, random, 1, 0, launches, still_unclear_}, std::move(tasks));
+    return time_build({tools, effort, random, session_.id(), 0, launches}, {tasks});
   }
   // Returns how many stored launches count, and how many were set aside.
   std::pair<std::size_t, std::size_t> stored() {
@@ -110,9 +108,7 @@ class TimedAlone : public testing::Test {
   const TemporaryFolder folder_;
   const std::unique_ptr<Store> store_ = open_sqlite(folder_.path + "/x.db", Access::write);
   OpenSession session_{*store_, {SessionKind::run, std::nullopt, std::nullopt, build()}};
-  std::int64_t target_session_ = session_.id();
   std::string clock_{cpu_clock};
-  std::function<std::function<bool(const Task&)>()> still_unclear_;
   Script script_;
   Arm arm_;
   Listener listener_;
@@ -171,25 +167,8 @@ TEST_F(TimedAlone, CalibrationCountsIfALaunchAgreesWithIt) {
   EXPECT_EQ(trials(), 1);
 }
 
-TEST_F(TimedAlone, TargetOnlyBenchmarksAreRefinedOnDemand) {
-  for (const char* name : {"far", "near"}) {
-    script_.benchmarks[name] = [](std::size_t number, bool) { return TestAnswer{1 + 0.01 * double(number)}; };
-  }
-  std::size_t queries = 0;
-  still_unclear_ = [&] {
-    ++queries;
-    return [is_last = queries == 3](const Task& task) { return !is_last && task.base.name == "near"; };
-  };
-  time(0, "own", rough);
-  EXPECT_EQ(script_.launches["far"], 1u);
-  EXPECT_EQ(script_.launches["near"], 3u);
-  EXPECT_EQ(queries, 3u);
-}
-
-TEST_F(TimedAlone, LongBatchesAreTimedOnceIfARoughAnswerSuffices) {
+TEST_F(TimedAlone, LongBatchesAreOnlyTimedTwice) {
   script_.benchmarks["long"] = [](std::size_t, bool) { return TestAnswer{8}; };
-  time(0, "own", rough);
-  EXPECT_EQ(script_.batches["long"], 1);
   time();
   EXPECT_EQ(script_.batches["long"], 2);
 }
@@ -236,21 +215,6 @@ TEST_F(TimedAlone, CpuTimeIgnoresOtherPrograms) {
   script_.benchmarks["a"] = [](std::size_t, bool) { return TestAnswer{1, 0.5}; };
   time();
   EXPECT_EQ(stored(), std::pair(std::size_t(3), std::size_t(0)));
-}
-
-TEST_F(TimedAlone, AnUnchangedReferenceIsOnlyCalibrated) {
-  double seconds = 1;
-  script_.benchmarks["naive"] = [&](std::size_t, bool) { return TestAnswer{seconds}; };
-  time(0, "naive");
-  EXPECT_EQ(script_.launches["naive"], 2u);
-  session_.done();
-  const OpenSession second(*store_, {SessionKind::run, std::nullopt, std::nullopt, build()});
-  target_session_ = second.id();
-  time(0, "naive");
-  EXPECT_EQ(script_.launches["naive"], 2u) << "its trial suffices";
-  seconds = 2;
-  time(0, "naive");
-  EXPECT_EQ(script_.launches["naive"], 4u) << "it changed";
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 // Tests a run for targets on a simulated machine: which benchmarks are launched, which run together, how often they
 // run, and what results the targets get.
-#include "harness/record/target_timing.h"
+#include "harness/record/timing.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -125,6 +125,7 @@ class TimedInRounds : public testing::Test {
     simd_.listing.lane = "node/simd";
     scalar_.listing.lane = "node/scalar";
     scalar_.lane_arguments = {"--variant=scalar"};
+    simd_.listing.declared = scalar_.listing.declared = true;
     simd_.listing.lockstep = scalar_.listing.lockstep = true;
   }
   Task& offer(const std::string& name, const std::string& impl, const Arm& arm, double seconds) {
@@ -150,8 +151,9 @@ class TimedInRounds : public testing::Test {
     SimulatedCores launcher(machine_);
     Tools tools{*store_, launcher, listener_};
     Random random(1);
-    failures_ = time_in_rounds({tools, random, 1, session.id(), targets_.budgets, limit_s}, offered_,
-                               needs_of(targets_.budgets, chart_rows_, offered_));
+    const Effort effort;
+    const TimingPlan plan{selected_, targets_.budgets, needs_of(targets_.budgets, chart_rows_, offered_), offered_};
+    failures_ = time_build({tools, effort, random, session.id(), limit_s, 0}, plan).failures;
     session.done();
     return budget::scorecard(targets_, *store_, session.record().machine.machine_class).budgets;
   }
@@ -162,6 +164,7 @@ class TimedInRounds : public testing::Test {
   LineRecorder listener_;
   Arm simd_, scalar_;
   std::vector<Task> offered_;
+  std::vector<TimedTask> selected_;
   budget::Targets targets_;
   std::vector<budget::Budget> chart_rows_;
   std::vector<BenchmarkFailure> failures_;
@@ -212,6 +215,21 @@ TEST_F(TimedInRounds, OnlyTargetsNearTheirLimitGetMoreRounds) {
   EXPECT_EQ(machine_.launches["on naive node/simd"], 24U);
   EXPECT_EQ(machine_.launches["unused own node/simd"], 0U);
   EXPECT_EQ(listener_.lines.front(), "Measuring 3 benchmarks") << "the summary doesn't count implementations, either";
+}
+
+TEST_F(TimedInRounds, AFullRunDecidesTargetsInTheSameWay) {
+  for (const bool is_declared : {true, false}) {
+    simd_.listing.declared = is_declared;
+    offered_.clear(), targets_.budgets.clear(), machine_.launches.clear();
+    selected_ = {{offer("far", "own", simd_, 1e-6)}, {offer("on", "own", simd_, 1e-6)}, {offer("other", "own", simd_, 1e-6)}};
+    offer("far", "naive", simd_, 20e-6);
+    offer("on", "naive", simd_, 4e-6);
+    for (const char* name : {"far", "on"}) target(name, ">= 4x", "impl=naive");
+    EXPECT_EQ(run()[0].status, TargetStatus::met);
+    EXPECT_LE(machine_.launches["far naive node/simd"], 5U) << "three pairs, and its calibration";
+    EXPECT_GE(machine_.launches["on naive node/simd"], 24U);
+    EXPECT_GE(machine_.launches["other own node/simd"], 3U);
+  }
 }
 
 TEST_F(TimedInRounds, ASlowValueFarFromItsLimitIsOnlyMeasuredTwice) {
