@@ -105,6 +105,6 @@ def test_profile_names_the_function_and_its_source_line(measured):
     result = measured.call("profile", "first", "--base", "HEAD~1", "--json", "-q", "--processes", "4")
     assert result.code == 0, result.err
     first = result.json["results"][0]
-    assert first["function"] == "changing (work.mjs:4)" and first["change"] > first["base"], result.out
-    assert "steady (work.mjs:3)" in {row["function"] for row in result.json["results"]}
+    assert (first["function"], first["line"]) == ("changing (work.mjs)", "work.mjs:4") and first["change"] > first["base"], result.out
+    assert "steady (work.mjs)" in {row["function"] for row in result.json["results"]}
     assert not result.json["findings"]

@@ -42,10 +42,6 @@ const BenchmarkTool& tool_of(SuiteKind kind) {
   return unknown;
 }
 
-bool is_self_profiling(std::string_view platform) {
-  return !platform.empty() && std::ranges::count(all_languages(), platform, &Language::self_profiling_platform) > 0;
-}
-
 bool names_program(const std::vector<std::string>& words, std::string_view program) {
   return std::ranges::any_of(words, [&](const std::filesystem::path& word) { return word.filename() == program; });
 }

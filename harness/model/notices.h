@@ -152,7 +152,7 @@ inline constexpr Notice<string, string> prepares_for_long{
     "comparing it would take less time",
     {"process", "measured"}};
 inline constexpr Notice<> whole_process{
-    "W140", "the suite does not report when it measured, so its start and setup are included"};
+    "W140", "the suite does not report when it measured, so this is the end of its run, and may include its setup"};
 inline constexpr Notice<double> lost_samples{
     "W141", "{:.0f} % of the samples were lost, because the machine was too busy to store them", {"lost_percent"}};
 inline constexpr Notice<string, string> functions_of_runtime{

@@ -85,10 +85,7 @@ struct Language {
   std::vector<std::string_view> hashed_endings = {};
   std::string (*hash)(const std::string& file, const std::string& bytes) = nullptr;
 
-  // On this platform, only the language's runtime knows the names of functions, so `profile` uses the runtime's own
-  // profiler.
-  std::string_view self_profiling_platform = {};
-  // Makes the sampler that finds the cause of a slowdown (profile/stack_sampler.h). If this is null, the kernel takes
+  // Makes the sampler for profiles (profile/stack_sampler.h). If this is null, the kernel takes
   // the samples.
   std::unique_ptr<StackSampler> (*make_stack_sampler)() = nullptr;
   // A source file whose path contains one of these strings belongs to a library, and not to the project.
@@ -113,8 +110,6 @@ const std::vector<Language>& all_languages();
 // The kinds `command` and `metric` belong to no language, and get default descriptions.
 const Language& language_of(SuiteKind kind);
 const BenchmarkTool& tool_of(SuiteKind kind);
-
-bool is_self_profiling(std::string_view platform);
 
 // Returns whether a word of the command is this program, with or without a folder.
 bool names_program(const std::vector<std::string>& words, std::string_view program);

@@ -16,17 +16,6 @@ namespace {
 
 constexpr std::size_t max_stack_depth = 200;  // frames to unwind
 
-// Whether a function belongs to the code that calls benchmarks: process start-up, Google Benchmark, or swarmperf's own
-// host. A library without symbols appears as its file name in brackets. Before glibc 2.34, the C library and the loader
-// have names like libc-2.31.so and ld-2.31.so; musl uses ld-musl-*.so.1 for both.
-bool is_framework(const std::string& function) {
-  for (const std::string_view start :
-       {"benchmark::", "bench::", "__libc_start", "[libbenchmark.", "[libc.", "[libc-", "[ld-"}) {
-    if (function.starts_with(start)) return true;
-  }
-  return function == "main" || function == "_start";
-}
-
 // On arm64, a function may sign its return address (pointer authentication), and libdw doesn't remove the signature.
 // Unsigned addresses stay as they are, and a processor that can't sign ignores the instruction.
 std::uint64_t without_signature(std::uint64_t address) {
@@ -123,10 +112,6 @@ class Unwinder {
   std::vector<std::uint64_t> calls_;
 };
 
-std::vector<std::uint64_t> calls_of(const StackCopy& copy) {
-  return copy.calls.empty() ? std::vector{copy.registers.back()} : copy.calls;
-}
-
 // Returns the innermost Python function on the stack, or nullptr.
 const PerfMap::Function* python_function(const StackCopy& copy, const Watched& watched) {
   const auto map = watched.made.find(watched.hits[copy.hit].process);
@@ -141,11 +126,37 @@ const PerfMap::Function* python_function(const StackCopy& copy, const Watched& w
 // Matches C extension modules, such as "_json.cpython-312-x86_64-linux-gnu.so".
 bool is_python_module(const Mapping& mapping) { return mapping.file.find(".cpython-") != std::string::npos; }
 
+std::string name_by_calls(const StackCopy& copy, const Watched& watched, FunctionNames& names) {
+  const Hit& hit = watched.hits[copy.hit];
+  const auto hit_at = [&](std::uint64_t address) { return Hit{.address = address, .process = hit.process}; };
+  const Mapping* const leaf_mapping = mapping_of(hit, watched);
+  if (const PerfMap::Function* const function = python_function(copy, watched)) {
+    for (const std::uint64_t address : copy.calls) {
+      const Mapping* const file = mapping_of(hit_at(address), watched);
+      if (file == nullptr || file->file.starts_with("//anon")) break;
+      if (is_python_module(*file)) return names.of(hit_at(address), watched);
+    }
+    return function->name;
+  }
+  if (leaf_mapping == nullptr || !leaf_mapping->file.starts_with('/') || !names.in_file(hit, watched).empty())
+    return "";
+  for (std::size_t i = 1; i < copy.calls.size(); ++i) {
+    const Hit caller = hit_at(copy.calls[i]);
+    const Mapping* const file = mapping_of(caller, watched);
+    if (file == nullptr) break;
+    const bool is_in_other_file = file->file != leaf_mapping->file;
+    const std::string name =
+        is_in_other_file ? names.called_before(hit_at(caller.address + 1), watched) : names.in_file(caller, watched);
+    if (!name.empty()) return name;
+    if (is_in_other_file) break;
+  }
+  return names.in_debug_package(hit, watched);
+}
+
 }  // namespace
 
-void CallStacks::name_by_calls(Watched& watched) {
+void unwind_stacks(Watched& watched, FunctionNames& names) {
   std::map<int, std::unique_ptr<Unwinder>> unwinders;
-  std::map<std::size_t, const StackCopy*> copies;
   for (StackCopy& copy : watched.stacks) {
     const int process = watched.hits[copy.hit].process;
     std::unique_ptr<Unwinder>& unwinder = unwinders[process];
@@ -155,91 +166,12 @@ void CallStacks::name_by_calls(Watched& watched) {
       unwinder = std::make_unique<Unwinder>(process_mappings);
     }
     copy.calls = unwinder->calls(copy);
-    copies[copy.hit] = &copy;
-  }
-  // A sample without a stack copy is attributed like the most recent sample that had the same leaf function.
-  std::map<std::string, std::string> last_name_by_leaf;
-  for (std::size_t i = 0; i < watched.hits.size(); ++i) {
-    Hit& hit = watched.hits[i];
-    if (hit.in_kernel) continue;
-    const std::string leaf_name = names_.of(hit, watched);
-    const auto copy = copies.find(i);
-    if (copy != copies.end()) last_name_by_leaf[leaf_name] = name_by_calls(*copy->second, watched);
-    hit.function = last_name_by_leaf[leaf_name];
+    if (Hit& hit = watched.hits[copy.hit]; !hit.in_kernel) hit.function = name_by_calls(copy, watched, names);
   }
 }
 
-std::string CallStacks::name_by_calls(const StackCopy& copy, const Watched& watched) {
-  const Hit& hit = watched.hits[copy.hit];
-  const auto hit_at = [&](std::uint64_t address) { return Hit{.address = address, .process = hit.process}; };
-  const Mapping* const leaf_mapping = mapping_of(hit, watched);
-  if (const PerfMap::Function* const function = python_function(copy, watched)) {
-    for (const std::uint64_t address : copy.calls) {
-      const Mapping* const file = mapping_of(hit_at(address), watched);
-      if (file == nullptr || file->file.starts_with("//anon")) break;
-      if (is_python_module(*file)) return names_.of(hit_at(address), watched);
-    }
-    return function->name;
-  }
-  if (leaf_mapping == nullptr || !leaf_mapping->file.starts_with('/') || !names_.in_file(hit, watched).empty())
-    return "";
-  for (std::size_t i = 1; i < copy.calls.size(); ++i) {
-    const Hit caller = hit_at(copy.calls[i]);
-    const Mapping* const file = mapping_of(caller, watched);
-    if (file == nullptr) break;
-    const bool is_in_other_file = file->file != leaf_mapping->file;
-    const std::string name =
-        is_in_other_file ? names_.called_before(hit_at(caller.address + 1), watched) : names_.in_file(caller, watched);
-    if (!name.empty()) return name;
-    if (is_in_other_file) break;
-  }
-  return names_.in_debug_package(hit, watched);
-}
-
-std::vector<std::uint64_t> CallStacks::calls(const StackCopy& copy, const std::vector<Mapping>& mappings) {
+std::vector<std::uint64_t> unwind(const StackCopy& copy, const std::vector<Mapping>& mappings) {
   return Unwinder(mappings).calls(copy);
-}
-
-std::string CallStacks::chain(const StackCopy& copy, const Watched& watched) {
-  std::vector<std::string> names;
-  const Hit& hit = watched.hits[copy.hit];
-  if (const PerfMap::Function* const function = python_function(copy, watched)) {
-    const std::string leaf_name = names_.of(hit, watched);
-    return leaf_name == function->name ? leaf_name : function->name + ";" + leaf_name;
-  }
-  const std::vector<std::uint64_t> addresses = calls_of(copy);
-  for (std::size_t i = addresses.size(); i-- > 0;) {
-    const bool is_leaf = i == 0 && !hit.in_kernel;
-    std::string name = names_.of(is_leaf ? hit : Hit{.address = addresses[i], .process = hit.process}, watched);
-    std::replace(name.begin(), name.end(), ';', ',');
-    if (names.empty() && is_framework(name) && (i > 0 || hit.in_kernel)) continue;
-    const auto earlier_call = std::find(names.begin(), names.end(), name);
-    if (earlier_call != names.end()) names.erase(earlier_call, names.end());
-    names.push_back(std::move(name));
-  }
-  if (hit.in_kernel) names.push_back(names_.of(hit, watched));
-  return fmt::format("{}", fmt::join(names, ";"));
-}
-
-std::map<std::string, double> CallStacks::shares(const Watched& watched, const std::vector<Launch::Batch>& batches,
-                                                 const SelfTime& self_times) {
-  std::map<std::string, std::map<std::string, double>> by_leaf;  // hit counts by leaf and chain
-  for (const StackCopy& copy : watched.stacks) {
-    const Hit& hit = watched.hits[copy.hit];
-    if (is_timed(hit, batches)) by_leaf[names_.of(hit, watched)][chain(copy, watched)] += 1;
-  }
-  std::map<std::string, double> chain_shares;
-  for (const auto& [function, share] : self_times.shares) {
-    const auto chains = by_leaf.find(function);
-    if (chains == by_leaf.end()) {
-      chain_shares[function] += share;
-      continue;
-    }
-    double hits = 0;
-    for (const auto& [chain, count] : chains->second) hits += count;
-    for (const auto& [chain, count] : chains->second) chain_shares[chain] += share * count / hits;
-  }
-  return chain_shares;
 }
 
 }  // namespace harness

@@ -71,8 +71,7 @@ std::uint64_t end_of_stack() {
 TEST(CallStacks, MatchBacktrace) {
   std::vector<void*> expected;
   const StackCopy copy = capture_at_depth(5, expected);
-  FunctionNames names;
-  const std::vector<std::uint64_t> found = CallStacks(names).calls(copy, mappings_of_this_process());
+  const std::vector<std::uint64_t> found = unwind(copy, mappings_of_this_process());
   // Both start in capture_stack_copy(), at different instructions. backtrace() yields return addresses.
   ASSERT_GE(found.size(), 8u);
   ASSERT_GE(expected.size(), found.size());
@@ -82,13 +81,12 @@ TEST(CallStacks, MatchBacktrace) {
 TEST(CallStacks, EndWhereTheCopyOfTheStackEnds) {
   std::vector<void*> expected;
   StackCopy copy = capture_at_depth(5, expected);
-  FunctionNames names;
   const std::vector<Mapping> mappings = mappings_of_this_process();
-  const std::size_t all = CallStacks(names).calls(copy, mappings).size();
+  const std::size_t all = unwind(copy, mappings).size();
   std::size_t before = all;
   while (!copy.bytes.empty()) {
     copy.bytes.resize(copy.bytes.size() / 2);
-    const std::size_t now = CallStacks(names).calls(copy, mappings).size();
+    const std::size_t now = unwind(copy, mappings).size();
     EXPECT_LE(now, before);
     before = now;
   }
@@ -96,29 +94,6 @@ TEST(CallStacks, EndWhereTheCopyOfTheStackEnds) {
 }
 
 #endif
-
-TEST(CallStacks, AddUpToEachFunctionsSelfTime) {
-  Watched watched;
-  watched.mappings = {{0x5000, 0x6000, 0, "//anon"}, {0x7000, 0x8000, 0, "[vdso]"}};
-  watched.hits = {{.address = 0x5000}, {.address = 0x7000}, {.address = 0x7000}, {.in_kernel = true}};
-  watched.stacks = {{.hit = 0, .registers = {0x5001}}, {.hit = 3, .registers = {0x5001}}};
-  FunctionNames names;
-  const auto found = CallStacks(names).shares(watched, {}, self_time(watched, {}, names));
-  EXPECT_EQ(found, (std::map<std::string, double>{
-                       {"[made while running]", 0.25}, {"[made while running];[kernel]", 0.25}, {"[vdso]", 0.5}}));
-}
-
-TEST(CallStacks, OmitTheCLibrarysStartUpFrames) {
-  for (const char* library : {"[libc.so.6]", "[libc-2.31.so]", "[ld-2.31.so]", "[ld-musl-x86_64.so.1]"}) {
-    Watched watched;
-    watched.mappings = {{0x5000, 0x6000, 0, library}};
-    watched.hits = {{.in_kernel = true}};
-    watched.stacks = {{.hit = 0, .registers = {0x5001}}};
-    FunctionNames names;
-    const auto found = CallStacks(names).shares(watched, {}, self_time(watched, {}, names));
-    EXPECT_EQ(found, (std::map<std::string, double>{{"[kernel]", 1}})) << library;
-  }
-}
 
 }  // namespace
 }  // namespace harness

@@ -6,9 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "harness/git/changed_lines.h"
 #include "harness/pairing/pairs.h"
-#include "harness/profile/project_sources.h"
 #include "harness/text/allocation_text.h"
 #include "harness/text/cause_finding.h"
 #include "harness/versions/measurement_tools.h"
@@ -33,10 +31,5 @@ double cause_allowance_s(double spent_s);
 // must have claimed a core.
 std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPair& sides, Tools& tools, double limit_s,
                                const std::vector<Cause>& known = {});
-
-// Both versions have to be commits. The result is empty if git fails, or needs more than `limit_s`.
-ChangedLines changed_lines_of(const VersionPair& sides, Tools& tools, double limit_s);
-
-ProjectSources project_sources_of(const Version& version);
 
 }  // namespace harness

@@ -13,7 +13,7 @@
 #include "harness/process/server/server_suite.h"
 #include "harness/process/starting/private_folders.h"
 #include "harness/profile/call_stacks.h"
-#include "harness/profile/cause_search.h"
+#include "harness/profile/compared_sources.h"
 #include "harness/profile/program_stack_sampler.h"
 #include "harness/profile/ptrace_sampler.h"
 #include "harness/profile/source_frames.h"
@@ -34,7 +34,7 @@ void ask_for_traces(Command& command, const std::string& trace_file) {
 
 std::vector<TraceLine> lines_of_last_stacks(Watched watched) {
   FunctionNames names;
-  CallStacks(names).name_by_calls(watched);  // This unwinds the stacks.
+  unwind_stacks(watched, names);
   std::map<std::string, SourceFrames> files;
   std::vector<TraceLine> lines;
   for (const StackCopy& copy : watched.stacks) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/profile/call_stacks.h"
+#include "harness/process/protocol/runtime_traits.h"
 
 namespace harness {
 namespace {
@@ -40,32 +41,37 @@ Key most_frequent_key(const std::map<Key, std::size_t>& counts) {
   return largest == counts.end() ? Key() : largest->first;
 }
 
-}  // namespace
-
-std::vector<SourceFrame> frames_of_stack(const StackCopy& copy, const Watched& watched, FunctionNames& names,
-                                         SourceFramesByFile& files, bool uses_symbols) {
+// Code without debug information has its symbol and no file. With `uses_symbols`, no debug information is read, and
+// functions that don't seem to be a library's have an unknown file.
+StackSample sample_of_stack(const StackCopy& copy, const Watched& watched, FunctionNames& names,
+                            SourceFramesByFile& files, bool uses_symbols) {
   const Hit& hit = watched.hits[copy.hit];
-  std::vector<SourceFrame> frames;
-  if (hit.in_kernel) frames.push_back({names.of(hit, watched)});
+  StackSample sample{.weight = copy.periods, .running_function = names.of(hit, watched)};
+  std::vector<SourceFrame>& frames = sample.frames;
+  const auto is_in_file = [&](const Hit& place) { return is_mapped_file(mapping_of(place, watched)); };
+  if (hit.in_kernel || !is_in_file(hit)) frames.push_back({sample.running_function});
   for (const std::uint64_t& address : copy.calls) {
     const Hit call = {.address = address, .process = hit.process};
-    const Mapping* const mapping = mapping_of(call, watched);
-    if (!is_mapped_file(mapping)) continue;
+    if (!is_in_file(call)) continue;
+    const Mapping& mapping = *mapping_of(call, watched);
     if (!uses_symbols) {
-      SourceFrames& file = files.try_emplace(mapping->file, mapping->file).first->second;
-      const std::vector<SourceFrame>& inlined = file.at(address - mapping->start + mapping->offset);
+      SourceFrames& file = files.try_emplace(mapping.file, mapping.file).first->second;
+      const std::vector<SourceFrame>& inlined = file.at(address - mapping.start + mapping.offset);
+      if (frames.empty() && !inlined.empty()) sample.running_frames = inlined.size();
       frames.insert(frames.end(), inlined.begin(), inlined.end());
       if (!inlined.empty()) continue;
     }
     // The innermost function of a stripped library has the name by which it was called.
-    const std::string name = names.of(&address == copy.calls.data() && !hit.in_kernel ? hit : call, watched);
+    const std::string name = frames.empty() ? sample.running_function : names.of(call, watched);
     const bool is_unnamed = name.starts_with('[');
-    const bool is_own = uses_symbols && !is_unnamed && !is_system_library(*mapping) && !has_library_name(name);
+    const bool is_own = uses_symbols && !is_unnamed && !is_system_library(mapping) && !has_library_name(name);
     if (!is_unnamed || frames.empty() || name.starts_with("[libbenchmark"))
       frames.push_back({name, is_own ? unknown_source_file : ""});
   }
-  return frames;
+  return sample;
 }
+
+}  // namespace
 
 double blocked_s(std::vector<ThreadSwitch> switches, double from_s, double until_s) {
   std::ranges::stable_sort(switches, {}, &ThreadSwitch::at_s);
@@ -83,22 +89,30 @@ double blocked_s(std::vector<ThreadSwitch> switches, double from_s, double until
   return blocked;
 }
 
+// `go test` deletes its program afterwards, but its symbols and lines are still needed then.
+Command NativeStackSampler::instead_of(const Command& command) {
+  Command keeping = command;
+  keep_program(kind_, keeping, folder_.path);
+  return sampler_.instead_of(keeping);
+}
+
 StackProfile NativeStackSampler::take(const Launch& launch, double timed_s) {
   Watched watched = sampler_.take();
-  const std::vector<const Hit*> hits = timed_hits(watched, launch, timed_s, is_all_timed_);
-  if (hits.empty()) return {};
+  const bool is_all_timed = is_whole_program(kind_);
+  const std::vector<const Hit*> hits = timed_hits(watched, launch, timed_s, is_all_timed);
+  if (hits.empty()) return {.why_empty = why_no_hits(watched, launch)};
   const std::set<const Hit*> timed(hits.begin(), hits.end());
   std::erase_if(watched.stacks, [&](const StackCopy& copy) { return !timed.contains(&watched.hits[copy.hit]); });
   FunctionNames names;
-  CallStacks(names).name_by_calls(watched);  // This unwinds the stacks.
+  unwind_stacks(watched, names);
 
-  StackProfile profile;
+  StackProfile profile{.lost = watched.lost, .runtime = runtime_of(watched)};
   std::map<std::string, std::size_t> by_file;
   std::map<int, std::size_t> by_process;
   for (const StackCopy& copy : watched.stacks) {
     const int process = watched.hits[copy.hit].process;
     ++by_process[process];
-    profile.samples.push_back({frames_of_stack(copy, watched, names, files_, uses_symbols_), copy.periods});
+    profile.samples.push_back(sample_of_stack(copy, watched, names, files_, uses_symbols_));
     std::set<std::string> on_stack;
     for (const std::uint64_t address : copy.calls) {
       const Mapping* const mapping = mapping_of({.address = address, .process = process}, watched);
@@ -110,8 +124,8 @@ StackProfile NativeStackSampler::take(const Launch& launch, double timed_s) {
   profile.program = most_frequent_key(by_file);
 
   const double cpu_s = double(hits.size()) * sample_period_s;
-  const double from_s = is_all_timed_ ? 0 : hits.front()->at_s;
-  const double until_s = is_all_timed_ ? std::numeric_limits<double>::infinity() : hits.back()->at_s;
+  const double from_s = is_all_timed ? 0 : hits.front()->at_s;
+  const double until_s = is_all_timed ? std::numeric_limits<double>::infinity() : hits.back()->at_s;
   if (launch.failure.empty() && time_sample(launch).series.clock == wall_clock)
     profile.seen_share = cpu_s / (cpu_s + blocked_s(std::move(watched.switches), from_s, until_s));
   const auto main_process_hits = std::ranges::count(watched.hits, most_frequent_key(by_process), &Hit::process);

@@ -8,33 +8,30 @@
 #include "harness/profile/self_time.h"
 #include "harness/profile/source_frames.h"
 #include "harness/profile/stack_sampler.h"
-#include "harness/profile/suite_sampler.h"
 
 namespace harness {
 
 // The debug information of each file, which is read once for all launches.
 using SourceFramesByFile = std::map<std::string, SourceFrames>;
 
-// Returns the frames of a stack that has been unwound. Code without debug information has its symbol and no file. With
-// `uses_symbols`, no debug information is read, and functions that don't seem to be a library's have an unknown file.
-std::vector<SourceFrame> frames_of_stack(const StackCopy& copy, const Watched& watched, FunctionNames& names,
-                                         SourceFramesByFile& files, bool uses_symbols);
-
 class NativeStackSampler final : public StackSampler {
  public:
   // Unless a suite of this kind is measured as a whole, the benchmark is assumed to run at the end of the process. With
   // `uses_symbols`, the functions come from the symbol table, and have no file or line.
   NativeStackSampler(SourceFramesByFile& files, SuiteKind kind, bool uses_symbols)
-      : files_(files), is_all_timed_(is_whole_program(kind)), uses_symbols_(uses_symbols), sampler_(kind) {}
+      : files_(files), kind_(kind), uses_symbols_(uses_symbols) {}
 
-  Command instead_of(const Command& command) override { return sampler_.instead_of(command); }
+  Command instead_of(const Command& command) override;
   void started() override { sampler_.started(); }
   StackProfile take(const Launch& launch, double timed_s) override;
+  void discard() override { sampler_.take(); }  // That removes the files that runtimes wrote to /tmp.
 
  private:
   SourceFramesByFile& files_;
-  const bool is_all_timed_, uses_symbols_;
-  SuiteSampler sampler_;
+  const SuiteKind kind_;
+  const bool uses_symbols_;
+  const TemporaryFolder folder_;
+  Sampler sampler_;
 };
 
 // Returns the number of seconds between `from_s` and `until_s` during which all threads were blocked. Waiting for a

@@ -46,7 +46,7 @@ void keep_project_paths(StackProfile& profile, ProjectSources& sources) {
   for (StackSample& sample : profile.samples) {
     std::erase_if(sample.frames, [](const SourceFrame& frame) { return frame.function.empty(); });
     for (SourceFrame& frame : sample.frames) {
-      if (frame.file != webassembly_file) frame.file = sources.path_of(frame.file);
+      if (frame.file != webassembly_file && frame.file != unknown_source_file) frame.file = sources.path_of(frame.file);
       // Without a repository, a relative path of Go's own sources looks like one of the project.
       if (begins_with_any(frame.function, {"runtime.", "testing."}) && frame.file.ends_with(".go")) frame.file.clear();
     }

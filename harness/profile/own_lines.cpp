@@ -52,6 +52,7 @@ CodeShares OwnLines::shares(const StackProfile& profile, bool is_base) {
   bool has_own_code = false;
   for (const StackSample& sample : profile.samples) {
     if (!(sample.weight > 0)) continue;
+    found.functions[sample.running_function] += sample.weight / total;
     const std::vector<SourceFrame> frames = stack_from_benchmark(sample.frames);
     found.chains[fmt::format("{}", fmt::join(flame_boxes(frames), ";"))] += sample.weight / total;
     const auto own = std::ranges::find_if(frames, [](const SourceFrame& frame) { return !frame.file.empty(); });
@@ -66,7 +67,8 @@ CodeShares OwnLines::shares(const StackProfile& profile, bool is_base) {
     found.lines[fmt::format("{};{}", location, function)] += sample.weight / total;
   }
   merge_rare_chains(found.chains);
-  return has_own_code ? found : CodeShares();
+  if (!has_own_code) found.lines.clear();
+  return found;
 }
 
 }  // namespace harness

@@ -11,9 +11,9 @@
 
 namespace harness {
 
-// Fractions of a launch's time, by the names that follow `line_time` and `call_time` in stored metrics.
+// Fractions of a launch's time, by the names that follow `own_time`, `line_time` and `call_time` in stored metrics.
 struct CodeShares {
-  std::map<std::string, double> lines = {}, chains = {};
+  std::map<std::string, double> functions = {}, lines = {}, chains = {};
 };
 
 class OwnLines {

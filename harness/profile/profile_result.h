@@ -22,7 +22,7 @@ struct ProfileResult {
   std::vector<std::string> changed_functions = {};
   bool runs_unchanged_code = false;
   std::string doubt = {};                                 // why the changed functions are unknown, or ""
-  std::map<std::string, std::string> hottest_lines = {};  // "file:line" by function, for machine code
+  std::map<std::string, std::string> hottest_lines = {};  // "file:line" by function
   std::optional<Cause> cause = {};  // if the new version is slower, and has a function or suspects
 };
 

@@ -1,5 +1,4 @@
-// Summarises a profile in one sentence: which function takes longer, including its callees, and where most of the extra
-// time is spent.
+// Summarises a profile in one sentence: where most of the time, or most of the extra time, is spent.
 #pragma once
 
 #include <string>
@@ -8,8 +7,8 @@
 
 namespace harness {
 
-// Returns text such as "count_vowels and what it calls take 10.12 µs longer, 11.20 µs of it in [libc.so.6]". If `utf8`
-// is false, the text avoids the µ.
+// Returns text such as "It takes 10.12 µs longer; most of that is in count_vowels, text.c:12." If `utf8` is false, the
+// text avoids the µ.
 std::string profile_summary(const ProfileResult& result, bool utf8);
 
 }  // namespace harness

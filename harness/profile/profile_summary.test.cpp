@@ -29,9 +29,8 @@ Launch profiled_launch(Side side, const Calls& calls) {
   return launch;
 }
 
-std::string summary_of_calls(const Calls& base, const Calls& head, std::vector<std::string> changed = {}) {
+std::string summary_of_calls(const Calls& base, const Calls& head) {
   ProfileResult profiled;
-  profiled.changed_functions = std::move(changed);
   for (int i = 0; i < 6; ++i) {
     if (!base.empty()) profiled.launches.push_back(profiled_launch(Side::base, base));
     profiled.launches.push_back(profiled_launch(base.empty() ? Side::solo : Side::head, head));
@@ -39,22 +38,15 @@ std::string summary_of_calls(const Calls& base, const Calls& head, std::vector<s
   return profile_summary(profiled, true);
 }
 
-TEST(ProfileSummary, NamesAFunctionIncludingItsCallees) {
+TEST(ProfileSummary, NamesAFunctionIfTheProjectHasNoLines) {
   // The self time of count_vowels fell, but the time in the C library rose by more.
   const Calls before = {{"BM_x", 1}, {"BM_x;count_vowels", 4}, {"BM_x;other", 3}};
   const Calls after = {
       {"BM_x", 1}, {"BM_x;count_vowels", 2.9}, {"BM_x;count_vowels;[libc.so.6]", 11.2}, {"BM_x;other", 3}};
   EXPECT_EQ(summary_of_calls(before, after),
-            "count_vowels and what it calls take 10.10 µs longer, 11.20 µs of it in [libc.so.6].");
+            "It takes 10.10 µs longer, 11.20 µs of it in [libc.so.6].");
   EXPECT_EQ(summary_of_calls(after, before),
-            "count_vowels and what it calls take 10.10 µs less, 11.20 µs of it in [libc.so.6].");
-}
-
-TEST(ProfileSummary, PrefersEditedFunctions) {
-  const Calls before = {{"BM_x;parse;digit", 2}}, after = {{"BM_x;parse;digit", 4}};
-  EXPECT_EQ(summary_of_calls(before, after), "digit takes 2.000 µs longer.");
-  EXPECT_EQ(summary_of_calls(before, after, {"text::parse"}),
-            "parse and what it calls take 2.000 µs longer, 2.000 µs of it in digit.");
+            "It takes 10.10 µs less, 11.20 µs of it in [libc.so.6].");
 }
 
 TEST(ProfileSummary, HandlesProfilesWithoutASingleCause) {

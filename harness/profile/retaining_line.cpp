@@ -6,7 +6,7 @@
 #include <map>
 #include <utility>
 
-#include "harness/profile/cause_search.h"
+#include "harness/profile/compared_sources.h"
 #include "harness/profile/source_frames.h"
 
 namespace harness {

@@ -81,17 +81,6 @@ bool is_timed(const Hit& hit, const std::vector<Launch::Batch>& batches) {
          });
 }
 
-SelfTime self_time(const Watched& watched, const std::vector<Launch::Batch>& batches, FunctionNames& names) {
-  SelfTime found;
-  for (const Hit& hit : watched.hits) {
-    if (!is_timed(hit, batches)) continue;
-    ++found.hits;
-    found.shares[names.of(hit, watched)] += 1;
-  }
-  for (auto& [name, share] : found.shares) share /= double(found.hits);
-  return found;
-}
-
 std::string why_no_hits(const Watched& watched, const Launch& launch) {
   constexpr double enough_ms = 20;  // also if a shell and the program's start took some of it
   if (!watched.hits.empty())

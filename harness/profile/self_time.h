@@ -1,4 +1,4 @@
-// From samples to time per function: each takes of an operation's time the share of the samples that fell into it.
+// Tells which function a sample fell into, and whether the benchmark was being timed then.
 #pragma once
 
 #include <map>
@@ -37,14 +37,6 @@ const Sample& time_sample(const Launch& launch);
 
 // Whether the sample fell into a batch; any did if the suite does not say when they were.
 bool is_timed(const Hit& hit, const std::vector<Launch::Batch>& batches);
-
-struct SelfTime {
-  std::size_t hits = 0;
-  std::map<std::string, double> shares;  // of the hits, by function
-};
-// Only samples of the batches count where the suite says when they were; elsewhere all of the process, its setup
-// included.
-SelfTime self_time(const Watched& watched, const std::vector<Launch::Batch>& batches, FunctionNames& names);
 
 // Explains why no sample of the launch counts, and what helps.
 std::string why_no_hits(const Watched& watched, const Launch& launch);

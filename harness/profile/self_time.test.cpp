@@ -16,16 +16,15 @@ Watched watched(std::vector<Hit> hits) {
                        {there, there + 0x1000, 0, "/no/such/child.so", 5}}};
 }
 
-TEST(SelfTime, GivesEveryPlaceANameAndItsShare) {
+TEST(SelfTime, GivesEveryPlaceAName) {
   const std::vector<Hit> hits = {
       {.address = there},  {.address = there + 0x7ff}, {.address = there + 0x800}, {.address = 0x5000},
       {.address = 0x7001}, {.address = 0x9000},        {.in_kernel = true},        {.address = there, .process = 5}};
   FunctionNames names;
-  const SelfTime found = self_time(watched(hits), {}, names);
-  const std::map<std::string, double> want = {{"[lib.so]", 0.25}, {"[old.so]", 0.125}, {"[made while running]", 0.25},
-                                              {"[vdso]", 0.125},  {"[kernel]", 0.125}, {"[child.so]", 0.125}};
-  EXPECT_EQ(found.hits, hits.size());
-  EXPECT_EQ(found.shares, want) << "what was mapped last counts; beside all maps is made while running";
+  std::vector<std::string> found;
+  for (const Hit& hit : hits) found.push_back(names.of(hit, watched(hits)));
+  const std::vector<std::string> want = {"[lib.so]", "[lib.so]", "[old.so]", "[made while running]", "[vdso]", "[made while running]", "[kernel]", "[child.so]"};
+  EXPECT_EQ(found, want) << "what was mapped last counts; beside all maps is made while running";
 }
 
 TEST(SelfTime, CountsOnlyWhatWasTimed) {
@@ -34,12 +33,9 @@ TEST(SelfTime, CountsOnlyWhatWasTimed) {
                                  {.at_s = 1.5, .in_kernel = true},
                                  {.address = there, .at_s = 2.5},
                                  {.address = 0x7000, .at_s = 3.5}};
-  FunctionNames names;
-  const SelfTime found = self_time(watched(hits), {{1.0, 2.0}, {3.0, 4.0}}, names);
-  EXPECT_EQ(found.hits, 3u);
-  EXPECT_DOUBLE_EQ(found.shares.at("[kernel]"), 2.0 / 3);
-  EXPECT_EQ(found.shares.count("[lib.so]"), 0u);
-  EXPECT_EQ(self_time(watched(hits), {{9.0, 10.0}}, names).hits, 0u);
+  std::vector<bool> found;
+  for (const Hit& hit : hits) found.push_back(is_timed(hit, {{1.0, 2.0}, {3.0, 4.0}}));
+  EXPECT_EQ(found, (std::vector{false, true, true, false, true}));
 }
 
 TEST(SelfTime, SaysWhyThereIsNoSample) {

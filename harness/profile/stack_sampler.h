@@ -5,9 +5,11 @@
 #include <cstddef>
 #include <string>
 #include <vector>
+#include <optional>
 
 #include "harness/pairing/launcher.h"
 #include "harness/support/temporary.h"
+#include "harness/profile/sampled_runtime.h"
 
 namespace harness {
 
@@ -26,6 +28,10 @@ struct StackSample {
   std::vector<SourceFrame> frames = {};  // innermost first
   double weight = 1;                     // proportional to the time that the sample represents
   std::size_t count = 1;
+  // The function whose own time this is, if that isn't the innermost frame. Inlined code counts for its caller, so this
+  // function may have several of the innermost frames.
+  std::string running_function = {};
+  std::size_t running_frames = 1;
 };
 
 struct StackProfile {
@@ -37,6 +43,10 @@ struct StackProfile {
   std::string program = {};       // the executable or library with the most samples, if any
   // If this is set, the weights are seconds of this time. They may add up to more, because processes overlap.
   double elapsed_s = 0;
+  // Only samples of machine code have these.
+  std::size_t lost = 0;
+  std::optional<Runtime> runtime = {};
+  std::string why_empty = {};
 };
 
 // Returns the weight that stands for the benchmark's whole time.
@@ -46,6 +56,8 @@ class StackSampler : public Tap {
  public:
   // Returns the profile once the launch has ended. The benchmark was timed for about `timed_s`.
   virtual StackProfile take(const Launch& launch, double timed_s) = 0;
+  // Cleans up after a launch whose samples aren't taken.
+  virtual void discard() {}
 };
 
 // Asks a hook inside the suite to sample, by setting SWARMPERF_STACKS to the name of a file. The hook appends a line of

@@ -1,4 +1,4 @@
-// Samples the batches with V8's profiler if swarmperf looks for the cause of a slowdown (harness/profile/stack_sampler.h).
+// Samples the batches with V8's profiler if swarmperf asks for that (harness/profile/stack_sampler.h).
 import {appendFileSync} from "node:fs";
 import {fileURLToPath} from "node:url";
 
@@ -20,10 +20,8 @@ export const isProfiling = file !== "";
  */
 function frameOf({callFrame: {functionName, url, lineNumber}}, runningLine = 0) {
   if (url.startsWith("wasm:")) return [[functionName, url, 0]];
-  // A gate would take the line of a function's declaration for the line that is slow.
-  const line = process.env.SWARMPERF_FUNCTION_LINES ? lineNumber + 1 : runningLine;
   if (!url.startsWith("file:") || url.startsWith(hostFolder)) return [];
-  return [[functionName || "an anonymous function", ...originalPlace(fileURLToPath(url), line, lineNumber + 1)]];
+  return [[functionName || "an anonymous function", ...originalPlace(fileURLToPath(url), runningLine, lineNumber + 1)]];
 }
 
 /** @param {ProfileNode[]} nodes */

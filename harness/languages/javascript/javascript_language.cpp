@@ -14,15 +14,38 @@
 #include "harness/process/language.h"
 #include "harness/process/starting/started_program.h"
 #include "harness/profile/program_stack_sampler.h"
-#include "harness/profile/script_profile.h"
 #include "harness/support/error.h"
 #include "harness/support/limited_json.h"
 #include "harness/support/script_files.h"
 #include "harness/support/whole_file.h"
 #include "harness/versions/version_pair.h"
+#include "harness/profile/stack_sampler.h"
 
 namespace harness {
 namespace {
+
+// V8 (seen in 11.3) doesn't report on-stack replacements to its profiler, unless a background thread compiled them. The
+// time of the replaced functions would be attributed to their callers, so profiling restores V8's default of concurrent
+// compilation.
+void enable_concurrent_compilation(std::string& options) {
+  constexpr std::string_view on_this_thread = "--no-concurrent-recompilation",
+                             by_default = "--concurrent-recompilation";
+  const std::size_t at = options.find(on_this_thread);
+  if (at != std::string::npos) options.replace(at, on_this_thread.size(), by_default);
+}
+
+// hooks/profile.mjs takes the samples, with V8's own profiler.
+class ScriptStackSampler final : public HookStackSampler {
+ public:
+  Command instead_of(const Command& command) override {
+    Command sampled = HookStackSampler::instead_of(command);
+    for (std::string& argument : sampled.arguments) enable_concurrent_compilation(argument);
+    enable_concurrent_compilation(sampled.added["SWARMPERF_NODE_OPTIONS"]);
+    return sampled;
+  }
+};
+
+std::unique_ptr<StackSampler> make_script_stack_sampler() { return std::make_unique<ScriptStackSampler>(); }
 
 namespace fs = std::filesystem;
 
@@ -143,7 +166,6 @@ Language describe_javascript() {
                           .needs_bench_in_path = true},
           .is_linked = false,
           .needs_npm_package = true,
-          .self_profiling_platform = "node",
           .make_stack_sampler = make_script_stack_sampler,
           .library_paths = {"/node_modules/"},
           .check_commits = follow_changed_npm_scripts};

@@ -1,6 +1,5 @@
-// Profiles a benchmark, if swarmperf asks for that. V8 only takes samples while batches are measured. Each line of the output
-// has a number of samples and a call stack, outermost frame first. SWARMPERF_STACKS asks for stacks with
-// source lines (harness/profile/stack_sampler.h).
+// Profiles a benchmark, if SWARMPERF_STACKS asks for that (harness/profile/stack_sampler.h). V8 only takes samples while
+// batches are measured.
 import {appendFileSync} from "node:fs";
 import {SourceMap, createRequire} from "node:module";
 import {dirname, relative, resolve} from "node:path";
@@ -8,8 +7,7 @@ import {fileURLToPath} from "node:url";
 import {setFlagsFromString} from "node:v8";
 import {findImporters} from "./importers.mjs";
 
-const {SWARMPERF_STACKS: stacksFile, SWARMPERF_PROFILE: chainsFile, SWARMPERF_SERVER: isServer} = process.env;
-const file = stacksFile ?? chainsFile;
+const {SWARMPERF_STACKS: file, SWARMPERF_SERVER: isServer} = process.env;
 const interval = 500;  // microseconds
 // V8 inlines small functions into their callers, which would then be charged for their time.
 if (file) for (const engine of ["turbo", "maglev"]) setFlagsFromString(`--no-${engine}-inlining`);
@@ -68,44 +66,6 @@ function textAt(address, script) {
   const [, base64, data] = /^data:[^,]*?(;base64)?,(.*)$/s.exec(address) ?? [];
   if (data !== undefined) return base64 ? Buffer.from(data, "base64").toString() : decodeURIComponent(data);
   return require("node:fs").readFileSync(resolve(dirname(script), address), "utf8");
-}
-
-// Returns the names of the frames that lead to a node. The engine's own work is in brackets. The framework's frames around the
-// benchmark are omitted, apart from its self time.
-function chainOf(node, parents, locations) {
-  const chain = [];
-  for (let at = node; at; at = parents.get(at.id)) chain.unshift(at.callFrame);
-  const isProject = ({url}) => url !== "" && !url.startsWith("node:");
-  const names = [];
-  let caller = "";
-  for (const frame of chain.slice(chain.map(isFramework).lastIndexOf(true) + 1)) {
-    const {functionName, url} = frame;
-    if (functionName === "(root)") continue;
-    if (/^\(.*\)$/.test(functionName) && url === "") {
-      names.push(engineWork(functionName));
-    } else if (isProject(frame)) {
-      const [source, line] = locations.of(frame);
-      const name = functionName || (caller === "" ? "the benchmark" : `callback in ${caller}`);
-      if (functionName !== "" || caller === "") caller = name;
-      names.push(`${name} (${source}:${line})`);
-    } else if (url === "" && functionName === "" && names.length === 0) {
-      continue;  // the loop around the benchmark
-    } else {
-      names.push(`${functionName || "(anonymous)"}${url === "" ? " (built in)" : ` (${url})`}`);
-    }
-  }
-  return names.length === 0 ? ["[loop around the benchmark]"] : names;
-}
-
-function write(session, {nodes}) {
-  const parents = new Map(), locations = new Locations(session), hits = new Map();
-  for (const node of nodes) for (const child of node.children ?? []) parents.set(child, node);
-  for (const node of nodes) {
-    if (!node.hitCount) continue;
-    const chain = chainOf(node, parents, locations).map((name) => name.replaceAll(";", ",").replaceAll("\n", " ")).join(";");
-    hits.set(chain, (hits.get(chain) ?? 0) + node.hitCount);
-  }
-  appendFileSync(String(chainsFile), [...hits].map(([chain, count]) => `${count} ${chain}\n`).join(""));
 }
 
 // Returns the index of the line after a function's body, which is found by its indentation.
@@ -259,9 +219,7 @@ export function startProfile(isWholeProgram = false) {
   session.post("Profiler.start");
   return () => {
     session.post("Profiler.stop", (error, result) => {
-      if (error) return;
-      if (chainsFile) write(session, result.profile);
-      if (stacksFile) writeStacks(session, result.profile, isWholeProgram);
+      if (!error) writeStacks(session, result.profile, isWholeProgram);
     });
     session.disconnect();
   };

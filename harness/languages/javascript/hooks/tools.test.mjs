@@ -69,8 +69,8 @@ test("a profile has source lines", {skip: skipReason("tinybench")}, () => {
   const folder = mkdtempSync(join(tmpdir(), "profiled-"));
   try {
     const file = join(folder, "profile");
-    runSuite("tinybench.mjs", ["sort/copy"], 0.05, {SWARMPERF_PROFILE: file});
-    assert.match(readFileSync(file, "utf8"), /^\d+ the benchmark \(.*fixture\/tinybench\.mjs:7\)$/m);
+    runSuite("tinybench.mjs", ["sort/copy"], 0.05, {SWARMPERF_STACKS: file});
+    assert.match(readFileSync(file, "utf8"), /fixture\/tinybench\.mjs",7\]/);
   } finally {
     rmSync(folder, {recursive: true});
   }
