@@ -7,7 +7,7 @@ require_package(SQLiteCpp)
 find_package(Threads REQUIRED)
 include(${PROJECT_SOURCE_DIR}/packaging/static/replace.cmake)
 
-set(modules support model stats text process store binary config git gate layouts builds pairing runs targets trend versions impact profile
+set(modules support model stats text process store source binary config git gate layouts builds pairing runs targets trend versions impact profile
             compare bisect optimise record validate)
 set(sources)
 foreach(module ${modules})

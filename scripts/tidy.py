@@ -25,6 +25,7 @@ HARNESS_LAYERS = [
     "model",
     "stats text",
     "process store",
+    "source",
     "binary config git",
     "formats gate layouts",
     "builds pairing runs",

@@ -36,7 +36,7 @@
 #include "harness/builds/stale_outputs.h"
 #include "harness/git/artefacts.h"
 #include "harness/git/commit_names.h"
-#include "harness/git/file_kinds.h"
+#include "harness/source/file_kinds.h"
 #include "harness/git/unfetched_submodules.h"
 #include "harness/layouts/compiler_wrappers.h"
 #include "harness/layouts/layouts.h"

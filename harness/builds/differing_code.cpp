@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/git/file_kinds.h"
+#include "harness/source/file_kinds.h"
 #include "harness/process/language.h"
 #include "harness/support/whole_file.h"
 

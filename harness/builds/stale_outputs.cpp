@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/git/file_kinds.h"
+#include "harness/source/file_kinds.h"
 #include "harness/support/hash_text.h"
 #include "harness/support/lower_case.h"
 #include "harness/support/script_files.h"

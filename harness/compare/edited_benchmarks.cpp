@@ -9,7 +9,7 @@
 
 #include "harness/compare/comparison_plan.h"
 #include "harness/gate/policy.h"
-#include "harness/git/file_kinds.h"
+#include "harness/source/file_kinds.h"
 #include "harness/model/notice.h"
 #include "harness/model/uncompared.h"
 #include "harness/versions/benchmark_edits.h"

@@ -6,7 +6,8 @@
 #include <utility>
 
 #include "harness/git/diff.h"
-#include "harness/git/source_functions.h"
+#include "harness/source/words.h"
+#include "harness/source/functions.h"
 
 namespace harness {
 namespace {

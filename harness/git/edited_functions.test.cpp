@@ -4,7 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/git/source_functions.h"
+#include "harness/source/words.h"
+#include "harness/source/functions.h"
 
 namespace harness {
 namespace {

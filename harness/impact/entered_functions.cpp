@@ -18,8 +18,7 @@
 #include "harness/binary/instruction_set.h"
 #include "harness/binary/symbols.h"
 #include "harness/binary/trapped_copy.h"
-#include "harness/git/file_kinds.h"
-#include "harness/git/source_functions.h"
+#include "harness/source/file_kinds.h"
 #include "harness/impact/executed_functions.h"
 #include "harness/pairing/pairs.h"
 #include "harness/pairing/plain_pair.h"
@@ -31,6 +30,8 @@
 #include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"
 #include "harness/versions/file_footprints.h"
+#include "harness/source/words.h"
+#include "harness/source/functions.h"
 
 namespace harness {
 namespace {

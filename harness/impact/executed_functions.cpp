@@ -5,7 +5,7 @@
 #include <sstream>
 #include <utility>
 
-#include "harness/impact/comment_lines.h"
+#include "harness/source/comments.h"
 #include "harness/support/hash_text.h"
 #include "harness/support/whole_file.h"
 

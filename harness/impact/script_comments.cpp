@@ -5,7 +5,7 @@
 #include <sstream>
 #include <utility>
 
-#include "harness/impact/comment_lines.h"
+#include "harness/source/comments.h"
 #include "harness/process/scripts/script_suite.h"
 #include "harness/support/hash_text.h"
 #include "harness/support/script_files.h"
@@ -39,36 +39,6 @@ bool may_read_sources(const std::string& text) {
 }
 
 }  // namespace
-
-std::string without_hash_comments(const std::string& text, bool is_shell) {
-  std::string code, quote;
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    const std::string_view rest = std::string_view(text).substr(at);
-    const bool starts_word = code.empty() || code.back() == ' ' || code.back() == '\t' || code.back() == '\n';
-    std::size_t length = 1;
-    if (rest[0] == '\\' && !(is_shell && quote == "'")) {
-      length = 2;
-    } else if (!quote.empty()) {
-      if (rest.starts_with(quote)) length = std::exchange(quote, "").size();
-    } else if (rest[0] == '\'' || rest[0] == '"') {
-      length = !is_shell && rest.starts_with(std::string(3, rest[0])) ? 3 : 1;
-      quote = rest.substr(0, length);
-    } else if (is_shell && rest.starts_with("<<")) {
-      return code.append(rest);
-    } else if (rest[0] == '#' && (starts_word || !is_shell)) {
-      const std::string comment(rest.substr(0, rest.find('\n')));
-      at += comment.size() - 1;
-      if (contains_any_of(comment, {"#!", "coding:", "coding=", "cython:", "distutils:"})) code += comment;
-      continue;
-    } else if (rest[0] == '\n') {
-      code.erase(code.find_last_not_of(" \t") + 1);
-      if (code.empty() || code.back() == '\n') continue;
-    }
-    code += rest.substr(0, length);
-    at += length - 1;
-  }
-  return code;
-}
 
 ScriptComments::ScriptComments(const SuiteSpec& suite, std::string root, const std::set<std::string>& touched)
     : root_(std::move(root)) {

@@ -28,8 +28,4 @@ class ScriptComments {
   std::set<std::string> shell_scripts_;  // These are named by the command.
 };
 
-// Removes blank lines and the comments that begin with #. In a shell script, the text from the first here-document on
-// stays as it is.
-std::string without_hash_comments(const std::string& text, bool is_shell);
-
 }  // namespace harness

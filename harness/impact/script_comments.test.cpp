@@ -7,15 +7,6 @@
 namespace harness {
 namespace {
 
-TEST(HashComments, AreOnlyRemovedOutsideOfStrings) {
-  EXPECT_EQ(without_hash_comments("# a\n\nx = 1  # it's b\nif x:\n    # c\n    y = '#'\n", false),
-            "x = 1\nif x:\n    y = '#'\n");
-  for (const char* text : {"s = '''\n# a\n\n'''\n", "s = \"\\\" # a\"\n", "#!/usr/bin/python3\n"})
-    EXPECT_EQ(without_hash_comments(text, false), text);
-  for (const char* text : {"echo $# ${a#b}\n", "cat <<END\n# a\nEND\n", "awk '\n# a\n'\n"})
-    EXPECT_EQ(without_hash_comments(text, true), text);
-}
-
 TEST(ScriptComments, CountIfTheScriptMayReadThem) {
   const TemporaryFolder folder;
   std::ofstream(folder.path + "/shop.py") << "x = 1\n";

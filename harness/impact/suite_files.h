@@ -30,7 +30,7 @@ class SuiteFiles {
   // Returns the paths of all files that a suite may read, other than its program.
   const std::vector<std::string>& read_by(const SuiteSpec& suite);
   const std::string& hash_of(const std::string& file);
-  // Hashes a file that Node runs. It ignores JavaScript and TypeScript comments (impact/comment_lines.h),
+  // Hashes a file that Node runs. It ignores JavaScript and TypeScript comments (source/comments.h),
   // and the fields of package.json that are meant for people and package managers, such as "scripts".
   const std::string& hash_for_node(const std::string& file);
   // Hashes a file by the rules of the suite's language, or like hash_of() if the language has none for this file.

@@ -9,11 +9,11 @@
 #include <set>
 #include <string>
 
-#include "harness/git/source_functions.h"
 #include "harness/impact/entered_functions.h"
 #include "harness/model/notice.h"
 #include "harness/pairing/benchmark_function.h"
 #include "harness/process/language.h"
+#include "harness/source/words.h"
 
 namespace harness {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "harness/binary/debug_sections.h"
 #include "harness/binary/elf_file.h"
-#include "harness/git/file_kinds.h"
+#include "harness/source/file_kinds.h"
 #include "harness/model/platforms.h"
 #include "harness/pairing/batch_length.h"
 #include "harness/process/language.h"

@@ -8,8 +8,8 @@
 #include <set>
 #include <tuple>
 
-#include "harness/git/source_outline.h"
 #include "harness/text/short_names.h"
+#include "harness/source/outline.h"
 
 namespace harness {
 namespace {

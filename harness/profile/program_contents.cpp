@@ -4,9 +4,9 @@
 #include <cctype>
 #include <filesystem>
 
-#include "harness/git/file_kinds.h"
-#include "harness/git/source_outline.h"
+#include "harness/source/file_kinds.h"
 #include "harness/support/whole_file.h"
+#include "harness/source/functions.h"
 
 namespace harness {
 namespace {

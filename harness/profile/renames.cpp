@@ -5,8 +5,11 @@
 #include <map>
 #include <set>
 
-#include "harness/git/file_kinds.h"
-#include "harness/git/source_outline.h"
+#include "harness/source/file_kinds.h"
+#include "harness/source/comments.h"
+#include "harness/source/functions.h"
+#include "harness/source/outline.h"
+#include "harness/source/words.h"
 
 namespace harness {
 namespace {
@@ -26,9 +29,8 @@ LineTokens tokens_of_line(const std::string& file, const std::string& line) {
   LineTokens tokens;
   if (is_comment_line(file, line)) return tokens;
   const std::string_view code = std::string_view(line).substr(0, line.find(file.ends_with(".py") ? "  #" : " // "));
-  const auto is_in_word = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; };
   for (std::size_t at = 0; at < code.size();) {
-    auto length = std::size_t(std::ranges::find_if_not(code.substr(at), is_in_word) - code.substr(at).begin());
+    auto length = std::size_t(std::ranges::find_if_not(code.substr(at), is_word_character) - code.substr(at).begin());
     if (length == 0)
       length = is_one_of(std::string(code.substr(at, 2)), {"==", "!=", "<=", ">=", ":=", "=>", "->", "::"}) ? 2 : 1;
     if (code[at] != ' ' && code[at] != '\t' && code[at] != '\r') tokens.emplace_back(code.substr(at, length));

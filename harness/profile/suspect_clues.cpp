@@ -3,13 +3,13 @@
 #include <optional>
 
 #include "harness/builds/committed_programs.h"
-#include "harness/git/source_outline.h"
 #include "harness/impact/entered_functions.h"
 #include "harness/model/platforms.h"
 #include "harness/process/language.h"
 #include "harness/process/tracing/opened_files.h"
 #include "harness/profile/program_contents.h"
 #include "harness/versions/file_footprints.h"
+#include "harness/source/words.h"
 
 namespace harness {
 namespace {

@@ -9,10 +9,11 @@
 #include <sstream>
 
 #include "harness/git/git.h"
-#include "harness/git/source_outline.h"
 #include "harness/profile/cause_search.h"
 #include "harness/profile/renames.h"
 #include "harness/profile/wasm_sources.h"
+#include "harness/source/words.h"
+#include "harness/source/functions.h"
 
 namespace harness {
 namespace {

@@ -4,8 +4,9 @@
 #include <map>
 #include <tuple>
 
-#include "harness/git/file_kinds.h"
-#include "harness/git/source_outline.h"
+#include "harness/source/file_kinds.h"
+#include "harness/source/words.h"
+#include "harness/source/functions.h"
 
 namespace harness {
 

@@ -12,7 +12,7 @@
 #include <string_view>
 
 #include "harness/git/artefacts.h"
-#include "harness/git/file_kinds.h"
+#include "harness/source/file_kinds.h"
 #include "harness/model/platforms.h"
 #include "harness/pairing/batch_length.h"
 #include "harness/pairing/benchmark_function.h"

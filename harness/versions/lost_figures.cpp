@@ -16,6 +16,7 @@
 #include "harness/versions/command_edits.h"
 #include "harness/versions/command_files.h"
 #include "harness/versions/file_footprints.h"
+#include "harness/source/comments.h"
 
 namespace harness {
 namespace {
@@ -24,11 +25,7 @@ namespace fs = std::filesystem;
 
 std::multiset<std::string> code_lines_of(const fs::path& file) {
   std::multiset<std::string> lines;
-  std::istringstream text(whole_file(file).value_or(""));
-  for (std::string line; std::getline(text, line);) {
-    line = trimmed(line, " \t\r");
-    if (!line.empty() && !line.starts_with("# ") && !line.starts_with("//")) lines.insert(line);
-  }
+  for (const std::string& line : lines_with_code(file, whole_file(file).value_or(""))) lines.insert(trimmed(line, " \t\r"));
   return lines;
 }
 

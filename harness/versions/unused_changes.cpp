@@ -8,7 +8,7 @@
 #include <span>
 #include <vector>
 
-#include "harness/git/file_kinds.h"
+#include "harness/source/file_kinds.h"
 #include "harness/git/git.h"
 #include "harness/git/sources.h"
 #include "harness/model/listener.h"

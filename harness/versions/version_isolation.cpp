@@ -19,7 +19,7 @@
 
 #include "harness/builds/build_cache.h"
 #include "harness/git/artefacts.h"
-#include "harness/git/file_kinds.h"
+#include "harness/source/file_kinds.h"
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/process/language.h"
 #include "harness/process/machine/machine.h"

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "harness/config/config.h"
-#include "harness/git/file_kinds.h"
+#include "harness/source/file_kinds.h"
 #include "harness/git/repository.h"
 #include "harness/languages/go/go_code.h"
 #include "harness/process/starting/shell.h"

@@ -17,6 +17,11 @@ inline bool is_compiled_source(const std::filesystem::path& file) {
   });
 }
 
+// Whether a declaration in this language begins with its type, as in C and Java.
+inline bool declares_like_c(const std::string& path) {
+  return path.ends_with(".java") || (is_compiled_source(path) && !path.ends_with(".go") && !path.ends_with(".rs"));
+}
+
 inline bool is_source_file(const std::filesystem::path& file) {
   return std::ranges::any_of(all_languages(), [&](const Language& each) { return each.is_source_or_header(file); });
 }

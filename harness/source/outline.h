@@ -1,15 +1,11 @@
-// Estimates the structure of a source file from its text: comments, imports, functions, loops, benchmarks and tests.
-// Blocks are found by their indentation, which works for all languages. Only the functions of languages like C are
-// found by their braces (source_functions.h).
+// Estimates the structure of a source file from its text: imports, loops, benchmarks and tests. Blocks are found by
+// their indentation, which works for all languages.
 #pragma once
 
 #include <cstddef>
-#include <set>
 #include <string>
-#include <string_view>
 #include <vector>
 
-#include "harness/git/source_functions.h"
 
 namespace harness {
 
@@ -40,30 +36,10 @@ std::string enclosing_benchmark(const OutlinedLines& lines, std::size_t at);
 // Returns the headers of the loops around a line, innermost first. Lines count from 1.
 std::vector<int> enclosing_loop_heads(const std::vector<std::string>& lines, int number);
 
-class NamedFunctions {
- public:
-  NamedFunctions(const std::string& path, const std::vector<std::string>& lines);
+// Returns the index after a block. Its brackets may have the indentation of its first line.
+std::size_t end_of_block(const OutlinedLines& lines, std::size_t head);
 
-  // Returns the innermost named function that has this line, or null if the line is at the top level.
-  const SourceFunction* function_at(int line) const;
-  const std::vector<SourceFunction>& functions() const { return functions_; }
-
- private:
-  std::vector<SourceFunction> functions_;
-};
-
-// These judge a single line, which has no indentation. An import includes a line of a list of imports.
-bool is_comment_line(const std::string& path, const std::string& line);
+// Judges a single line, which has no indentation. That may also be a line of a list of imports.
 bool is_import_line(const std::string& path, const std::string& line);
-
-// Whether a declaration in this language begins with its type, as in C and Java.
-bool declares_like_c(const std::string& path);
-
-bool contains_word(const std::string& text, const std::string& word);
-std::set<std::string> words_in(std::string_view text);
-
-// Returns the name that a profiler's function has in its source: "Next" for "lex.(*Lexer).Next.func1", and "parse" for
-// "Parser.parse.<locals>.<genexpr>".
-std::string name_in_source(const std::string& function);
 
 }  // namespace harness

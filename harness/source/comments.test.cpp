@@ -1,5 +1,5 @@
 // Tests that text is only removed if it's certain to be a comment.
-#include "harness/impact/comment_lines.h"
+#include "harness/source/comments.h"
 
 #include <gtest/gtest.h>
 
@@ -28,6 +28,15 @@ TEST(CommentLines, AreKeptIfTheyShareALineWithCode) {
 TEST(CommentLines, AreKeptIfTheyAreToolDirectives) {
   for (const char* text : {"// @vitest-environment jsdom\n", "/**\n * @jsx h\n */\n", "/* @__PURE__ */\n"})
     EXPECT_EQ(without_comment_lines(text), text);
+}
+
+TEST(HashComments, AreOnlyRemovedOutsideOfStrings) {
+  EXPECT_EQ(without_hash_comments("# a\n\nx = 1  # it's b\nif x:\n    # c\n    y = '#'\n", false),
+            "x = 1\nif x:\n    y = '#'\n");
+  for (const char* text : {"s = '''\n# a\n\n'''\n", "s = \"\\\" # a\"\n", "#!/usr/bin/python3\n"})
+    EXPECT_EQ(without_hash_comments(text, false), text);
+  for (const char* text : {"echo $# ${a#b}\n", "cat <<END\n# a\nEND\n", "awk '\n# a\n'\n"})
+    EXPECT_EQ(without_hash_comments(text, true), text);
 }
 
 }  // namespace
