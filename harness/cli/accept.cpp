@@ -130,7 +130,7 @@ void require_acceptable(const ComparisonResult& gate, const std::vector<Accepted
                                          "after an edit, run swarmperf gate again",
                                          gate.session.id, conclusion.headline));
   }
-  if (parse_session_details(gate.session).blocking.accepts_trailers && screens::are_refs(gate)) return;
+  if (parse_session_details(gate.session).blocking.allows_accept && screens::are_refs(gate)) return;
   std::string advice = screens::are_refs(gate)
                            ? "the base doesn't let a change accept its own slowdown; first merge allow_accept = "
                              "true under [gate] in bench.toml"

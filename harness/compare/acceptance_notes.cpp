@@ -3,11 +3,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "harness/config/accepted_file.h"
 #include "harness/model/notices.h"
-#include "harness/model/review_notices.h"
 #include "harness/model/uncompared.h"
 
 namespace harness {
@@ -55,19 +53,6 @@ void note_acceptances(const Policy& policy, std::span<const Verdict> verdicts, s
       add(entry_matches_nothing(entry.benchmark, "its entry in " + entry.file, unmatched_part(entry, verdicts)));
     }
     if (entry.reason == placeholder_reason) add(reason_is_placeholder("", entry.file));
-  }
-  for (const Acknowledgement& trailer : policy.trailers) {
-    const auto matches = [&](const Verdict& v) {
-      return v.series.primary && glob_matches(trailer.benchmarks, v.series.benchmark);
-    };
-    if (trailer.reason == placeholder_reason) add(reason_is_placeholder(trailer.benchmarks, "its trailer"));
-    if (std::ranges::any_of(verdicts, matches)) continue;
-    std::erase_if(findings, [&](const Finding& f) {
-      return f.code == notices::trailer_accepts.code && f.subject == trailer.benchmarks &&
-             nlohmann::json::parse(f.facts).contains("commit");
-    });
-    add(entry_matches_nothing(trailer.benchmarks, "its trailer",
-                              "benchmark, or use swarmperf accept for other metrics"));
   }
 }
 

@@ -8,7 +8,7 @@
 
 namespace harness {
 
-// Adds a finding for each entry of the change's files, and corrects those of trailers that match no row.
+// Adds a finding for each entry of the change's files.
 void note_acceptances(const Policy& policy, std::span<const Verdict> verdicts, std::vector<Finding>& findings);
 
 }  // namespace harness

@@ -3,7 +3,6 @@
 #include "harness/builds/builder.h"
 #include "harness/model/notices.h"
 #include "harness/versions/accepted_by_files.h"
-#include "harness/versions/accepted_by_trailers.h"
 
 namespace harness {
 
@@ -40,7 +39,7 @@ std::optional<Release> release_of(const Request& request, VersionPair& sides, To
   release.sides.policy = sides.policy;
   const Checkout tag = repository.resolve(ref), head = repository.resolve(request.head.text);
   add_accepted_files(release.sides.policy, repository, tag, head);
-  add_trailers_since_release(release.sides.policy, tag.commit, sides.base.build.commit, head.commit);
+  release.sides.policy.is_since_release = true;
   release.sides.findings.clear();  // already reported for base
   return release;
 }

@@ -132,9 +132,9 @@ void read_gate(TomlReader& reader, Policy& policy) {
   policy.metrics = parse_metrics(metrics, "");
   policy.strict = reader.flag("strict", policy.strict);
   policy.fail_on = read_fail_on(reader);
-  policy.accepts_trailers = reader.flag("allow_accept", false);
+  policy.allows_accept = reader.flag("allow_accept", false);
   if (const std::string older_name = "accept_trailers"; reader.find(older_name.c_str()) != nullptr)
-    policy.accepts_trailers |= reader.flag(older_name.c_str(), false);
+    policy.allows_accept |= reader.flag(older_name.c_str(), false);
   policy.budget_s = reader.parsed("budget", parse_seconds);
   policy.release = reader.text("release", policy.release);
   reader.refuse_unknown_keys();

@@ -88,9 +88,8 @@ struct Policy {
   std::vector<Acknowledgement> acknowledgements = {};  // of baselines/acknowledged.toml
   bool is_tolerance_written = false;           // in bench.toml: then it also applies to exact numbers that suites print
   std::optional<FailOn> fail_on = {};          // without it, every verdict that can fail a gate does
-  bool accepts_trailers = false;               // A change may accept its own slowdown, in a file or a trailer.
-  std::vector<Acknowledgement> trailers = {};  // those of the judged commits, oldest first; they don't expire
-  bool adds_up_trailers = false;               // Since a release, each trailer is that of another change.
+  bool allows_accept = false;               // A change may accept its own slowdown, in a file.
+  bool is_since_release = false;  // The changes that accepted nothing have a tolerance, too.
   std::vector<AcceptedSlowdown> accepted_slowdowns = {};  // of the files that only the head has
   bool operator==(const Policy&) const = default;
 };

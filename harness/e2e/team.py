@@ -35,7 +35,7 @@ name = "scripted"
 command = {json.dumps(shlex.quote(str(scripted.TIMES)))}
 [gate]
 fail_on = ["slower", "failed"]
-accept_trailers = true
+allow_accept = true
 """
 JOBS = yaml.safe_load((ROOT / "ci/history.yml").read_text())["jobs"]
 JOB_STEPS = {step["name"].split()[0]: step["run"] for job in ("history", "save") for step in JOBS[job]["steps"] if "name" in step}

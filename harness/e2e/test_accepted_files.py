@@ -134,13 +134,6 @@ def test_the_advice_names_each_of_many_benchmarks(project):
     assert result.code == 1 and [row["benchmark"] for row in result.json["results"] if not row["accepted"]] == ["b7"]
 
 
-def test_a_corrected_trailer_replaces_the_first_against_a_release(slower):
-    slower.git("branch", "base")
-    slower.git("commit", "--allow-empty", "-m", "Accept", "-m", "Accept-Slowdown: cost up to +25%: checks")
-    slower.git("commit", "--allow-empty", "-m", "Correct", "-m", "Accept-Slowdown: cost up to +30%: checks")
-    assert gate_against(slower, "base", "--release", "v1").code == 1
-
-
 def test_a_slowdown_that_nobody_can_attribute_is_shown_but_not_accepted(theirs):
     commit(theirs, {"cost.sh": program(100), "bench.toml": BUILT + RULES})
     commit(theirs, {"cost.sh": program(100, "if\n"), "extra.sh": "extra=300\n"})

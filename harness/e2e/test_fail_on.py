@@ -64,35 +64,21 @@ def test_a_new_version_that_does_not_build_blocks_unless_the_list_is_empty(their
     assert gate(theirs, "--fail-on", "slow").code == 2
 
 
-def test_a_trailer_accepts_only_its_own_change(theirs, tmp_path):
+def test_a_commit_message_accepts_nothing_and_the_comment_says_so(theirs, tmp_path):
     commit(theirs, {"cost.sh": program(100), "bench.toml": BUILT + RULES})
-    theirs.git("tag", "v1")
-    commit(theirs, {"cost.sh": program(150)})
-    theirs.git("commit", "--allow-empty", "--author=Ann <a@example.org>", "-m", "Accept", "-m", "Accept-Slowdown: cost up to +55%: bounds checks")
-    result = gate_against(theirs, "v1", "--markdown", str(tmp_path / "comment.md"))
-    assert (result.code, result.json["result"]) == (0, "accepted"), result.out + result.err
-    comment = (tmp_path / "comment.md").read_text()
-    assert 0 < comment.index("Ann accepts in commit") < comment.index("| Benchmark |")
-
-    commit(theirs, {"cost.sh": program(150, "# a comment")})
-    assert gate(theirs, "--release", "v1").code == 0
-    commit(theirs, {"cost.sh": program(160)})
-    assert gate(theirs).code == 1
-
-
-def test_a_trailer_needs_the_key_in_the_base(theirs):
-    commit(theirs, {"cost.sh": program(100), "bench.toml": BUILT})
-    theirs.write(cost_dot_sh=program(150), bench_dot_toml=BUILT + RULES)
-    theirs.commit("Slower\n\nAccept-Slowdown: * up to +60%: why not")
-    result = gate(theirs)
-    assert result.code == 1 and "P419" in result.steady_findings(), result.out + result.err
+    theirs.write(cost_dot_sh=program(150))
+    theirs.commit("Slower\n\nAccept-Slowdown: cost up to +55%: bounds checks")
+    assert gate(theirs, "--markdown", str(tmp_path / "comment.md")).code == 1
+    assert "use swarmperf accept instead" in (tmp_path / "comment.md").read_text()
 
 
 def test_the_history_marks_an_accepted_step(project):
     for number in range(4):
         scripted.write(project.folder, {"work": 1000 if number < 2 else 1500}, RULES)
         project.write(number=str(number))
-        project.commit("Slower\n\nAccept-Slowdown: work up to +60%: bounds checks" if number == 2 else "A change")
+        if number == 2:
+            assert project.call("accept", "work", "--limit", "60%", "--this-change", "--base", "HEAD", "--reason", "bounds checks").code == 0
+        project.commit("A change")
     assert project.call("backfill", "HEAD~3..HEAD").code == 0
     project.call("trend")
     listed = project.call("regressions", "--json")

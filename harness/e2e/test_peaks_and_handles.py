@@ -142,7 +142,7 @@ def test_each_kind_is_found_and_named(shop, language):
 
 @pytest.mark.extended
 def test_a_peak_is_shown_with_memory_and_only_fails_with_peak(shop):
-    place = commit_versions(shop, google, "[gate]\naccept_trailers = true\n")
+    place = commit_versions(shop, google, "[gate]\nallow_accept = true\n")
     options = "gate", "--base", shop.git("rev-parse", "HEAD~1"), "-f", "BM_peak", "--all", "--metrics"
     shown, judged = (shop.call(*options, metric) for metric in ("memory", "peak"))
     assert (shown.code, judged.code) == (0, 1) and "W177" in shown.out and place in shown.out, shown.out + judged.out

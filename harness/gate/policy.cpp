@@ -140,8 +140,8 @@ std::vector<Finding> policy_edits(const Policy& base, const Policy& head) {
   }
   if (base.strict != head.strict) edits.push_back(fmt::format("strict becomes {}", head.strict));
   if (base.fail_on != head.fail_on) edits.push_back("fail_on becomes " + fail_on_text(head.fail_on));
-  if (base.accepts_trailers != head.accepts_trailers)
-    edits.push_back(fmt::format("allow_accept becomes {}", head.accepts_trailers));
+  if (base.allows_accept != head.allows_accept)
+    edits.push_back(fmt::format("allow_accept becomes {}", head.allows_accept));
   if (base.budget_s != head.budget_s) {
     edits.push_back(fmt::format("time limit {} becomes {}", budget_text(base), budget_text(head)));
   }

@@ -98,17 +98,6 @@ void apply_critical_threshold(const Policy& policy, Verdict& v) {
   if (o.critical) v.severity = change_as_fraction(v) >= *o.critical ? Severity::critical : Severity::warning;
 }
 
-// Since a release, the accepted slowdowns of several changes add up, and other changes still have their tolerance.
-std::optional<Acceptance> acceptance_by_trailers(const Policy& policy, const Verdict& v) {
-  std::optional<Acceptance> sum;
-  for (const Acknowledgement& a : policy.trailers) {
-    if (!v.series.primary || !fits(a.benchmarks, a.lane, v.series)) continue;
-    const double earlier = !policy.adds_up_trailers ? 0 : sum ? sum->limit : v.tolerance;
-    sum = {a.owner, "", a.limit + earlier * (1 + a.limit), a.reason};
-  }
-  return sum;
-}
-
 std::optional<Acceptance> acceptance_by_file(const Policy& policy, Date today, const Series& series, bool is_removal) {
   std::optional<Acceptance> last;
   for (const Acknowledgement& a : policy.acknowledgements) {
@@ -126,8 +115,7 @@ bool accept_by_new_files(const Policy& policy, Verdict& v) {
   if (first == policy.accepted_slowdowns.end()) return false;
   SlowdownLimit limit = total_limit(policy.accepted_slowdowns, v.series);
   const double base = v.base_median.value_or(0);
-  if (const auto by_trailers = acceptance_by_trailers(policy, v); policy.adds_up_trailers)
-    limit.fraction += (1 + limit.fraction) * (by_trailers ? by_trailers->limit : base == 0 ? 0 : v.tolerance);
+  if (policy.is_since_release && base != 0) limit.fraction += (1 + limit.fraction) * v.tolerance;
   const bool is_within = v.change
                              ? *v.change <= allowed_change(limit, v.series, base)
                              : v.head_median && std::abs(*v.head_median - base) <= limit.amount * (1 + limit.fraction);
@@ -151,15 +139,13 @@ void accept_if_bounded(const Policy& policy, Verdict& v) {
 
 void acknowledge(const Policy& policy, Date today, Verdict& v) {
   if (accept_by_new_files(policy, v)) return;
-  std::optional<Acceptance> widest = acceptance_by_file(policy, today, v.series, false);
-  const std::optional<Acceptance> by_trailers = acceptance_by_trailers(policy, v);
-  if (by_trailers && (!widest || by_trailers->limit > widest->limit)) widest = by_trailers;
-  if (!widest) return;
-  if (change_as_fraction(v) > widest->limit) {
-    v.note = joined(fmt::format("more than the +{} that {} accepted", percent(widest->limit), widest->owner), v.note);
+  const std::optional<Acceptance> entry = acceptance_by_file(policy, today, v.series, false);
+  if (!entry) return;
+  if (change_as_fraction(v) > entry->limit) {
+    v.note = joined(fmt::format("more than the +{} that {} accepted", percent(entry->limit), entry->owner), v.note);
     return;
   }
-  v.accepted = *widest;
+  v.accepted = *entry;
   v.note = joined("accepted " + v.accepted.text(), v.note);
 }
 

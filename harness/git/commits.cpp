@@ -22,6 +22,16 @@ constexpr std::size_t at_once = 1000;  // names in one command
 
 }  // namespace
 
+std::vector<std::string> message_lines_starting(const std::string& folder, const std::string& before, const std::string& after, const std::string& start) {
+  const std::string log = fmt::format("log --no-show-signature --format=%B --grep={} {}..{} --", quoted(start), before, after);
+  std::istringstream messages(git(log, folder, not_fetching, limit_s, Command::Keep::whole).output);
+  std::vector<std::string> lines;
+  for (std::string line; std::getline(messages, line);) {
+    if (line.starts_with(start)) lines.push_back(line);
+  }
+  return lines;
+}
+
 Named named_commit(const std::string& folder, const std::string& name) {
   const ShellResult found = git("show -s --format='%H %ct' " + quoted(name + "^{commit}") + " --", folder, {}, limit_s);
   const std::size_t space = found.output.find(' ');

@@ -5,13 +5,8 @@
 
 namespace harness::notices {
 
-inline constexpr Notice<std::string, std::string, double, std::string> trailer_accepts{
-    "P419",
-    "{} accepts in commit {} that it's up to {:g} % slower: {}",
-    {"owner", "commit", "percent", "reason"},
-    Urgency::urgent};
-inline constexpr Notice<std::string, std::string> trailer_is_ignored{
-    "P419", "the Accept-Slowdown line of commit {} doesn't count: {}", {"commit", "why"}, Urgency::urgent};
+inline constexpr Notice<std::string> message_accepts_nothing{
+    "P419", "a commit message accepts nothing, so use swarmperf accept instead of: {}", {"line"}, Urgency::urgent};
 inline constexpr Notice<std::string> noise_does_not_block{"W169", "{}", {"bound"}, Urgency::urgent};
 
 }  // namespace harness::notices

@@ -39,7 +39,7 @@ SessionDetails parse_session_details(const Session& session) {
     return verdicts;
   };
   details.blocking.fail_on = fail_on(stored);
-  details.blocking.accepts_trailers = member(stored, "accept_trailers") == true;
+  details.blocking.allows_accept = member(stored, "accept_trailers") == true;
   for (const nlohmann::json& one : member(stored, "overrides")) {
     details.blocking.overrides.push_back({.benchmarks = text(one, "benchmarks").value_or(""),
                                           .lane = text(one, "lane").value_or(""),
@@ -72,7 +72,7 @@ std::string with_blocking_details(const std::string& details, const Policy& poli
   const auto texts = [](const FailOn& verdicts) { return std::vector<std::string>(verdicts.begin(), verdicts.end()); };
   nlohmann::json all = nlohmann::json::parse(details);
   if (policy.fail_on) all["fail_on"] = texts(*policy.fail_on);
-  if (policy.accepts_trailers) all["accept_trailers"] = true;
+  if (policy.allows_accept) all["accept_trailers"] = true;
   for (const Override& one : policy.overrides) {
     if (!one.fail_on) continue;
     all["overrides"].push_back(

@@ -141,7 +141,7 @@ std::vector<NextStep> acceptance_steps(const ComparisonResult& compared, const s
   if (entries.empty() || !(has_slowdown(verdicts) ||
                            std::ranges::any_of(compared.since_release, has_slowdown, &ComparisonResult::verdicts)))
     return {};
-  const bool takes_files = parse_session_details(compared.session).blocking.accepts_trailers && are_refs(compared);
+  const bool takes_files = parse_session_details(compared.session).blocking.allows_accept && are_refs(compared);
   std::vector<NextStep> steps;
   if (takes_files) {
     // The short form reads this gate from the database, which the reader of a comment or of a CI's log doesn't have.

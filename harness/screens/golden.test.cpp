@@ -74,7 +74,7 @@ class GoldenScreen : public ::testing::Test {
   static ComparisonResult gate_with(Exit exit, std::vector<Verdict> verdicts) {
     ComparisonResult result;
     result.session.id = 7;
-    result.session.details = with_blocking_details("{}", {.accepts_trailers = true});
+    result.session.details = with_blocking_details("{}", {.allows_accept = true});
     result.session.kind = SessionKind::gate;
     result.session.machine.machine_class = "a machine";
     result.base.key = result.base.label = result.base.commit = std::string(40, 'a');

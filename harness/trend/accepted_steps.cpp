@@ -10,7 +10,6 @@
 #include "harness/config/accepted_file.h"
 #include "harness/config/config.h"
 #include "harness/git/git.h"
-#include "harness/git/trailers.h"
 #include "harness/model/figure.h"
 #include "harness/runs/branch_history.h"
 #include "harness/store/liveness.h"
@@ -171,28 +170,6 @@ class FileLimits {
       used_;  // the share of each limit that's gone, by series
 };
 
-bool allows_trailers(const std::string& project) try {
-  const auto config = project.empty() ? std::nullopt : read_config(project, WithoutSuites::accepted);
-  return config && config->policy.accepts_trailers;
-} catch (const Error&) {
-  return false;  // A mistake in bench.toml needn't hide the history.
-}
-
-// Returns the note for the regression if a commit of its range accepts it, and otherwise "".
-std::string trailer_note(const AcceptableSlowdown& slowdown, const std::vector<std::string>& names,
-                         const std::string& project) {
-  const Regression& r = *slowdown.regression;
-  std::string note;
-  if (!slowdown.series.primary || !Figure(slowdown.series).is_ratio()) return note;
-  for (const Trailer& trailer : trailers_between(project, r.commit_before, r.commit_after)) {
-    const auto is_named = [&](const std::string& name) { return glob_matches(trailer.benchmarks, name); };
-    if (!trailer.reason.empty() && std::ranges::any_of(names, is_named) &&
-        std::expm1(slowdown.step.change) <= trailer.limit)
-      note = "accepted " + Acceptance{trailer.author, "", trailer.limit, trailer.reason}.text();
-  }
-  return note;
-}
-
 // An empty note takes an acceptance back. The first event of a drift has to say that it's one.
 void set_acceptance(Regression& r, const std::string& note, std::vector<Turn>& turns) {
   if ((r.state == RegressionState::acknowledged) == !note.empty()) return;
@@ -224,14 +201,11 @@ void apply_acceptances(ScanResult& scan, BranchHistory& history, const std::stri
   std::ranges::stable_sort(slowdowns, {},
                            [&](const AcceptableSlowdown& s) { return line.position_of(s.step.commit_after); });
   FileLimits files(project, history);
-  const bool has_trailers = allows_trailers(project);
   for (auto slowdown = slowdowns.rbegin(); slowdown != slowdowns.rend(); ++slowdown) {
     const std::string reason = files.use(*slowdown);
     Regression* const r = slowdown->regression;
     if (r == nullptr || scan.decided.contains(r->id) || !range_on(line, r->commit_before, r->commit_after)) continue;
-    std::string note = reason.empty() ? "" : "accepted: " + reason;
-    if (note.empty() && has_trailers)
-      note = trailer_note(*slowdown, history.names_of(slowdown->series.benchmark), project);
+    const std::string note = reason.empty() ? "" : "accepted: " + reason;
     if (!note.empty() || was_accepted_by_scan(*slowdown, history)) set_acceptance(*r, note, scan.turns);
   }
 }

@@ -49,7 +49,7 @@ std::vector<Finding> add_accepted_files(Policy& policy, Repository& repository, 
       const AcceptedFile file = parse_accepted_file(repository.file_of(head, path).value_or(""), path);
       if (!ids.insert(file.id).second) continue;
       if (!file.commit.empty() && !is_between(repository.root(), base.commit, file.commit, head.commit)) continue;
-      if (!policy.accepts_trailers)
+      if (!policy.allows_accept)
         throw Error(Exit::usage, path + ": first merge allow_accept = true under [gate] in bench.toml");
       policy.accepted_slowdowns.insert(policy.accepted_slowdowns.end(), file.slowdowns.begin(), file.slowdowns.end());
     } catch (const Error& error) {

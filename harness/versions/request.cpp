@@ -17,7 +17,6 @@ Policy in_force(const Policy& policy, const Request& request) {
     effective.fail_on = is_gate ? request.fail_on : std::nullopt;
     for (Override& override : effective.overrides) override.fail_on.reset();
   }
-  if (!is_gate) effective.trailers.clear();
   return effective;
 }
 

@@ -28,7 +28,6 @@
 #include "harness/support/input_limits.h"
 #include "harness/text/command_pair.h"
 #include "harness/versions/accepted_by_files.h"
-#include "harness/versions/accepted_by_trailers.h"
 #include "harness/versions/benchmark_selection.h"
 #include "harness/versions/cache_in_project.h"
 #include "harness/versions/command_edits.h"
@@ -45,6 +44,8 @@
 #include "harness/versions/unregistered_benchmarks.h"
 #include "harness/versions/unused_changes.h"
 #include "harness/versions/version_isolation.h"
+#include "harness/git/commits.h"
+#include "harness/model/review_notices.h"
 
 namespace harness {
 namespace {
@@ -261,8 +262,8 @@ VersionPair from_refs(const Request& request, Repository repository, Tools& tool
   if (request.kind == SessionKind::gate) {
     for (Finding& problem : add_accepted_files(sides.policy, repository, real_base, head))
       sides.findings.push_back(std::move(problem));
-    for (Finding& trailer : add_trailers(sides.policy, real_base.commit, head.commit))
-      sides.findings.push_back(std::move(trailer));
+    for (const std::string& line : message_lines_starting(".", real_base.commit, head.commit, "Accept-Slowdown:"))
+      sides.findings.push_back(notices::message_accepts_nothing("", line));
   }
   if (!chosen_base.remark.empty()) sides.findings.push_back(notices::part_of_branch("", chosen_base.remark));
   sides.renames = head_config.renames;

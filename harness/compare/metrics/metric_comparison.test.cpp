@@ -367,11 +367,5 @@ TEST(Percentile, NeedsCallsByItsName) {
   for (const auto& [name, needed] : calls) EXPECT_EQ(calls_for_percentile({}, name), needed) << name;
 }
 
-TEST_F(DeclaredMetrics, ATrailerOnlyAcceptsThePrimaryMetric) {
-  report({.name = "tokens"}, [](bool is_head, double) { return is_head ? 130 : 100; });
-  sides_.policy.trailers = {{"shop", "", "bounds checks", "Ann", 0.5}};
-  EXPECT_EQ(shown_as(metric_row()), Shown::slower);
-}
-
 }  // namespace
 }  // namespace harness
