@@ -21,6 +21,7 @@ dependencies:
   - elfutils=0.194
   - fmt=12
   - libarchive=3
+  - libevent=2
   - libpq=18
   - libutf8proc=2
   - nlohmann_json=3

@@ -134,6 +134,7 @@ role_sources(screen_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/screens)
 role_sources(page_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/report)
 add_library(screens STATIC ${screen_sources} ${page_sources})
 target_link_libraries(screens PUBLIC harness)
+link_system_libraries(screens event)
 cmake_language(DEFER CALL unity screens)
 
 role_sources(commands lib ${CMAKE_CURRENT_SOURCE_DIR}/cli)

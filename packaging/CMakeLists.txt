@@ -20,7 +20,7 @@ if(with_tool)
   install(FILES ${uplot}/LICENSE DESTINATION share/doc/swarmperf/libraries COMPONENT tool RENAME uplot)
   foreach(package libfmt-dev libtomlplusplus-dev libsqlite3-dev libsqlitecpp-dev libxxhash-dev zlib1g-dev nlohmann-json3-dev
                   libcli11-dev libpugixml-dev libdw-dev libelf-dev liblzma-dev libbz2-dev libzstd-dev libutf8proc-dev
-                  libutfcpp-dev libarchive-dev nettle-dev libpq-dev libssl-dev libc6-dev libgcc-12-dev)
+                  libutfcpp-dev libarchive-dev libevent-dev nettle-dev libpq-dev libssl-dev libc6-dev libgcc-12-dev)
     if(SWARMPERF_STATIC AND EXISTS /usr/share/doc/${package}/copyright)
       install(FILES /usr/share/doc/${package}/copyright DESTINATION share/doc/swarmperf/libraries COMPONENT tool RENAME ${package})
     endif()

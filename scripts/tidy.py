@@ -86,6 +86,7 @@ DOORS = {
     r"toml\+\+/|toml\.h": r"harness/config/toml_reader\.h|packaging/static/tomlplusplus\.cpp",
     r"zlib\.h": r"harness/formats/input_file\.cpp|docs/examples/train_digits\.cpp",
     r"archive(_entry)?\.h": r"harness/support/archive\.cpp",
+    r"event2/": r"harness/report/live/local_server\.cpp",
     r"utf8\.h": r"harness/(text/(text_decoding|utf8)|formats/csv_table)\.cpp",
     r"pugi": r"harness/(formats/junit|languages/cpp/\w+/catch2)\.cpp",
     r"elfutils/": r"harness/(profile/(call_stacks|source_frames)|binary/(debug_build|elf_file))\.cpp",

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "harness/source/file_kinds.h"
 #include "harness/process/language.h"
+#include "harness/source/file_kinds.h"
 #include "harness/support/whole_file.h"
 
 namespace harness {

@@ -57,7 +57,7 @@ class PageCache {
       return pages_.insert_or_assign(address, render(address)).first->second;
     } catch (const Error& error) {
       if (error.is_interrupt()) throw;
-      return {"text/plain", std::string(error.what()) + "\n", "500 Internal Server Error"};
+      return {"text/plain", std::string(error.what()) + "\n", 500};
     }
   }
 
@@ -82,13 +82,13 @@ class PageCache {
     if (range_separator == std::string::npos) {
       report_options.session = address;
       if (!address.empty() && !page::session_by_name(store->sessions(), address))
-        return {"text/plain", fmt::format("no session is called {}\n", address), "404 Not Found"};
+        return {"text/plain", fmt::format("no session is called {}\n", address), 404};
       return {"text/html", page::as_html(page::facts(*store, report_options))};
     }
     const std::string before = address.substr(0, range_separator), after = address.substr(range_separator + 2);
     if (const auto facts = page::facts_of_two(*store, before, after, report_options))
       return {"text/html", page::as_html(*facts)};
-    return {"text/plain", fmt::format("{} and {} were not measured on one machine\n", before, after), "404 Not Found"};
+    return {"text/plain", fmt::format("{} and {} were not measured on one machine\n", before, after), 404};
   }
 
   const Options& options_;

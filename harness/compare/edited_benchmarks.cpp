@@ -9,9 +9,9 @@
 
 #include "harness/compare/comparison_plan.h"
 #include "harness/gate/policy.h"
-#include "harness/source/file_kinds.h"
 #include "harness/model/notice.h"
 #include "harness/model/uncompared.h"
+#include "harness/source/file_kinds.h"
 #include "harness/versions/benchmark_edits.h"
 #include "harness/versions/benchmark_files.h"
 #include "harness/versions/command_edits.h"

@@ -86,10 +86,10 @@ struct Policy {
   std::string release = {};              // also compare with this release: a ref, or a pattern of tags; "": none
   std::vector<Override> overrides = {};  // for each key, the last match counts
   std::vector<Acknowledgement> acknowledgements = {};  // of baselines/acknowledged.toml
-  bool is_tolerance_written = false;           // in bench.toml: then it also applies to exact numbers that suites print
-  std::optional<FailOn> fail_on = {};          // without it, every verdict that can fail a gate does
-  bool allows_accept = false;               // A change may accept its own slowdown, in a file.
-  bool is_since_release = false;  // The changes that accepted nothing have a tolerance, too.
+  bool is_tolerance_written = false;   // in bench.toml: then it also applies to exact numbers that suites print
+  std::optional<FailOn> fail_on = {};  // without it, every verdict that can fail a gate does
+  bool allows_accept = false;          // A change may accept its own slowdown, in a file.
+  bool is_since_release = false;       // The changes that accepted nothing have a tolerance, too.
   std::vector<AcceptedSlowdown> accepted_slowdowns = {};  // of the files that only the head has
   bool operator==(const Policy&) const = default;
 };

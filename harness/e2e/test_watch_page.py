@@ -96,7 +96,7 @@ def test_the_server_only_answers_requests_for_localhost(port):
 
 
 def test_bad_requests_are_refused_and_do_not_block_others(port):
-    for request, want in ((b"hello\r\n\r\n", b"400"), (b"GET / HTTP/1.1\r\n\r\n", b"403"), (b"x" * 40_000, b"431"),
+    for request, want in ((b"hello\r\n\r\n", b"400"), (b"GET / HTTP/1.1\r\n\r\n", b"403"), (b"x" * 40_000, b"400"),
                           (b"GET / HTTP/1.1\r\nHost: localhost\r\nHost: example.org\r\n\r\n", b"403")):
         with socket.create_connection(("127.0.0.1", port), timeout=60) as connection:
             connection.sendall(request)

@@ -22,8 +22,10 @@ constexpr std::size_t at_once = 1000;  // names in one command
 
 }  // namespace
 
-std::vector<std::string> message_lines_starting(const std::string& folder, const std::string& before, const std::string& after, const std::string& start) {
-  const std::string log = fmt::format("log --no-show-signature --format=%B --grep={} {}..{} --", quoted(start), before, after);
+std::vector<std::string> message_lines_starting(const std::string& folder, const std::string& before,
+                                                const std::string& after, const std::string& start) {
+  const std::string log =
+      fmt::format("log --no-show-signature --format=%B --grep={} {}..{} --", quoted(start), before, after);
   std::istringstream messages(git(log, folder, not_fetching, limit_s, Command::Keep::whole).output);
   std::vector<std::string> lines;
   for (std::string line; std::getline(messages, line);) {

@@ -39,7 +39,8 @@ std::vector<Commit> commits_between(const std::string& folder, const std::string
 nlohmann::json commits_json(const std::string& folder, const std::string& before, const std::string& after);
 
 // Returns the lines with this start in the messages of those commits.
-std::vector<std::string> message_lines_starting(const std::string& folder, const std::string& before, const std::string& after, const std::string& start);
+std::vector<std::string> message_lines_starting(const std::string& folder, const std::string& before,
+                                                const std::string& after, const std::string& start);
 
 // A commit of the line that a branch followed.
 struct LineCommit {

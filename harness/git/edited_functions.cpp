@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "harness/git/diff.h"
-#include "harness/source/words.h"
 #include "harness/source/functions.h"
+#include "harness/source/words.h"
 
 namespace harness {
 namespace {

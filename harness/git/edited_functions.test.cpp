@@ -4,8 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/source/words.h"
 #include "harness/source/functions.h"
+#include "harness/source/words.h"
 
 namespace harness {
 namespace {

@@ -18,7 +18,6 @@
 #include "harness/binary/instruction_set.h"
 #include "harness/binary/symbols.h"
 #include "harness/binary/trapped_copy.h"
-#include "harness/source/file_kinds.h"
 #include "harness/impact/executed_functions.h"
 #include "harness/pairing/pairs.h"
 #include "harness/pairing/plain_pair.h"
@@ -27,11 +26,12 @@
 #include "harness/process/starting/started_program.h"
 #include "harness/process/tracing/breakpoint_tracer.h"
 #include "harness/process/tracing/opened_files.h"
+#include "harness/source/file_kinds.h"
+#include "harness/source/functions.h"
+#include "harness/source/words.h"
 #include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"
 #include "harness/versions/file_footprints.h"
-#include "harness/source/words.h"
-#include "harness/source/functions.h"
 
 namespace harness {
 namespace {

@@ -5,8 +5,8 @@
 #include <sstream>
 #include <utility>
 
-#include "harness/source/comments.h"
 #include "harness/process/scripts/script_suite.h"
+#include "harness/source/comments.h"
 #include "harness/support/hash_text.h"
 #include "harness/support/script_files.h"
 #include "harness/support/whole_file.h"

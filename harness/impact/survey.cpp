@@ -7,10 +7,10 @@
 #include "harness/binary/debug_sections.h"
 #include "harness/builds/committed_programs.h"
 #include "harness/builds/differing_code.h"
-#include "harness/source/file_kinds.h"
 #include "harness/impact/suite_files.h"
 #include "harness/impact/touched_files.h"
 #include "harness/process/starting/started_program.h"
+#include "harness/source/file_kinds.h"
 #include "harness/support/whole_file.h"
 #include "harness/text/step_listener.h"
 

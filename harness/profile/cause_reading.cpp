@@ -66,7 +66,8 @@ std::vector<Suspect> suspects_of(const ProfiledCause& found, const Slowdown& slo
     if (error.is_interrupt()) throw;
   }
   const ComparedProfiles& profiles = found.profiles;
-  clues.waits_longer = found.cause.missing == NoCause::waiting || profiles.head.seen_share < 0.8 * profiles.base.seen_share;
+  clues.waits_longer =
+      found.cause.missing == NoCause::waiting || profiles.head.seen_share < 0.8 * profiles.base.seen_share;
   clues.project_files = sources.head.paths();
   // A deleted file was only read by the old version.
   const Task& task = slowdown.measured->task;
@@ -133,7 +134,8 @@ Cause with_commit_and_suspects(ProfiledCause found, const Slowdown& slowdown, co
                                ComparedSources& sources, Launcher& launcher, double limit_s) {
   locate_webassembly(found, sources);
   if (!sides.base.footprints || !sides.head.footprints) return found.cause;
-  if (found.cause.line == 0) found.cause.suspects = suspects_of(found, slowdown, sides, sources, launcher.measures() ? limit_s : 0);
+  if (found.cause.line == 0)
+    found.cause.suspects = suspects_of(found, slowdown, sides, sources, launcher.measures() ? limit_s : 0);
   found.cause.commit = responsible_commit(found, sides, std::max(1.0, limit_s));
   return found.cause;
 }

@@ -9,18 +9,18 @@
 
 #include "harness/binary/debug_sections.h"
 #include "harness/binary/elf_file.h"
-#include "harness/source/file_kinds.h"
 #include "harness/model/platforms.h"
 #include "harness/pairing/batch_length.h"
 #include "harness/process/language.h"
 #include "harness/process/starting/started_program.h"
+#include "harness/profile/cause_reading.h"
+#include "harness/profile/profiler.h"
 #include "harness/profile/script_slowdown.h"
+#include "harness/source/file_kinds.h"
 #include "harness/support/error.h"
 #include "harness/text/rate.h"
 #include "harness/text/step_listener.h"
 #include "harness/versions/file_footprints.h"
-#include "harness/profile/cause_reading.h"
-#include "harness/profile/profiler.h"
 
 namespace harness {
 namespace {
@@ -120,7 +120,8 @@ class CauseSearch {
     if (!is_whole_program(suite.kind)) return profile_with(SamplingMethod::usual, slowdown, end);
     const std::vector<std::string> files = sources_.changes.files();
     const bool edits_machine_code = std::ranges::any_of(files, is_compiled_source);
-    const bool edits_scripts = std::ranges::any_of(files, [](const std::string& file) { return is_source_file(file) && !is_compiled_source(file); });
+    const bool edits_scripts = std::ranges::any_of(
+        files, [](const std::string& file) { return is_source_file(file) && !is_compiled_source(file); });
     const bool edits_both = edits_scripts && edits_machine_code, begins_with_scripts = edits_scripts && !edits_both;
     std::array methods = {SamplingMethod::usual, SamplingMethod::script_hooks};
     if (begins_with_scripts) std::ranges::reverse(methods);
@@ -135,7 +136,8 @@ class CauseSearch {
 
   ProfiledCause profile_with(SamplingMethod wanted, const Slowdown& slowdown, Deadline end) {
     const Series& series = slowdown.verdict->series;
-    ProfiledCause found{{series.benchmark, series.lane}, {.ratio = profiled_time_ratio(slowdown), .lines_of = sources_.reader()}};
+    ProfiledCause found{{series.benchmark, series.lane},
+                        {.ratio = profiled_time_ratio(slowdown), .lines_of = sources_.reader()}};
     found.profiles.head.has_untimed_work = is_slowdown_of_script(slowdown);  // It has the other scenarios, too.
     try {
       Task task = slowdown.measured->task;
@@ -162,7 +164,8 @@ class CauseSearch {
       cause.missing = NoCause::webassembly;
       return std::nullopt;
     }
-    if (is_webassembly(cause.lane) || language_of(task.head_arm->suite.kind).make_stack_sampler != nullptr) return method;
+    if (is_webassembly(cause.lane) || language_of(task.head_arm->suite.kind).make_stack_sampler != nullptr)
+      return method;
     for (const Arm* arm : {task.head_arm, task.base_arm}) {
       // A program from PATH, such as a shell or a build tool, may start the real program.
       const std::string program = program_path(arm->suite.command);
@@ -202,8 +205,10 @@ class CauseSearch {
       round_s = seconds_since(tools_.launcher, start);
       const bool runs_no_script = method == SamplingMethod::script_hooks && profiles.head.samples.empty();
       // A program that runs for a few milliseconds may get no sample in its first rounds, above all on a busy machine.
-      const bool has_few_samples = std::min(count_samples(profiles.base), count_samples(profiles.head)) < min_samples_per_cause;
-      const bool may_get_more = round < max_extra_rounds_for_samples && left_s() > first_left_s - max_wait_for_samples_s;
+      const bool has_few_samples =
+          std::min(count_samples(profiles.base), count_samples(profiles.head)) < min_samples_per_cause;
+      const bool may_get_more =
+          round < max_extra_rounds_for_samples && left_s() > first_left_s - max_wait_for_samples_s;
       if (has_few_samples && may_get_more && !runs_no_script) continue;
       if (lacks_project_samples(profiles, method, found.cause)) return std::nullopt;
       located = locate_extra_time(profiles, sources_.changes);

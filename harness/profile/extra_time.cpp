@@ -8,8 +8,8 @@
 #include <set>
 #include <tuple>
 
-#include "harness/text/short_names.h"
 #include "harness/source/outline.h"
+#include "harness/text/short_names.h"
 
 namespace harness {
 namespace {

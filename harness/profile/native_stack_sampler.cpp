@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "harness/profile/call_stacks.h"
 #include "harness/process/protocol/runtime_traits.h"
+#include "harness/profile/call_stacks.h"
 
 namespace harness {
 namespace {

@@ -38,17 +38,21 @@ bool has_changed(const ProfileRow& all) {
   return is_clear && std::abs(change.estimate) >= min_relative_change * std::max(all.before_s(), all.after_s());
 }
 
-std::string describe_difference(const ProfileResult& result, const ProfileTable& lines, const ProfileTable& functions, bool utf8) {
+std::string describe_difference(const ProfileResult& result, const ProfileTable& lines, const ProfileTable& functions,
+                                bool utf8) {
   if (!has_changed(lines.all)) return "No clear difference was seen.";
   const double change = lines.all.change().estimate;
-  const std::string start = fmt::format("It takes {} {}", lines.all.time_text(change, utf8), change > 0 ? "longer" : "less");
+  const std::string start =
+      fmt::format("It takes {} {}", lines.all.time_text(change, utf8), change > 0 ? "longer" : "less");
   if (!lines.rows.empty()) {
     const std::string place = place_of_change(result, lines, change);
     return start + (place.empty() ? ", spread over many lines." : "; " + place + ".");
   }
-  const auto largest = std::ranges::find_if(functions.rows, [&](const ProfileRow& row) { return row.change().estimate / change > 0; });
+  const auto largest =
+      std::ranges::find_if(functions.rows, [&](const ProfileRow& row) { return row.change().estimate / change > 0; });
   if (largest == functions.rows.end()) return start + ".";
-  return fmt::format("{}, {} of it in {}.", start, lines.all.time_text(largest->change().estimate, utf8), short_function_name(largest->function));
+  return fmt::format("{}, {} of it in {}.", start, lines.all.time_text(largest->change().estimate, utf8),
+                     short_function_name(largest->function));
 }
 
 }  // namespace
@@ -59,9 +63,11 @@ std::string profile_summary(const ProfileResult& result, bool utf8) {
   if (lines.all.paired()) return describe_difference(result, lines, functions, utf8);
   const auto percent_of = [&](const ProfileRow& row) { return 100 * row.before_s() / lines.all.before_s(); };
   if (!lines.rows.empty() && !lines.rows[0].function.starts_with('['))
-    return fmt::format("{:.0f} % of the time is in {}, including the libraries that it calls.", percent_of(lines.rows[0]), place_of_row(lines.rows[0]));
+    return fmt::format("{:.0f} % of the time is in {}, including the libraries that it calls.",
+                       percent_of(lines.rows[0]), place_of_row(lines.rows[0]));
   if (functions.rows.empty()) return "";
-  return fmt::format("{} takes {:.0f} % of the time, without what it calls.", short_function_name(functions.rows[0].function), percent_of(functions.rows[0]));
+  return fmt::format("{} takes {:.0f} % of the time, without what it calls.",
+                     short_function_name(functions.rows[0].function), percent_of(functions.rows[0]));
 }
 
 }  // namespace harness

@@ -43,10 +43,8 @@ TEST(ProfileSummary, NamesAFunctionIfTheProjectHasNoLines) {
   const Calls before = {{"BM_x", 1}, {"BM_x;count_vowels", 4}, {"BM_x;other", 3}};
   const Calls after = {
       {"BM_x", 1}, {"BM_x;count_vowels", 2.9}, {"BM_x;count_vowels;[libc.so.6]", 11.2}, {"BM_x;other", 3}};
-  EXPECT_EQ(summary_of_calls(before, after),
-            "It takes 10.10 µs longer, 11.20 µs of it in [libc.so.6].");
-  EXPECT_EQ(summary_of_calls(after, before),
-            "It takes 10.10 µs less, 11.20 µs of it in [libc.so.6].");
+  EXPECT_EQ(summary_of_calls(before, after), "It takes 10.10 µs longer, 11.20 µs of it in [libc.so.6].");
+  EXPECT_EQ(summary_of_calls(after, before), "It takes 10.10 µs less, 11.20 µs of it in [libc.so.6].");
 }
 
 TEST(ProfileSummary, HandlesProfilesWithoutASingleCause) {

@@ -38,10 +38,14 @@ double timed_seconds_of(const Launch& launch) {
   return double(sample.iterations) * std::accumulate(sample.values.begin(), sample.values.end(), 0.0);
 }
 
-Profiler::Profiler(Task task, SamplingMethod method, double run_s, ComparedSources& sources, Launcher& launcher, ComparedProfiles& profiles)
+Profiler::Profiler(Task task, SamplingMethod method, double run_s, ComparedSources& sources, Launcher& launcher,
+                   ComparedProfiles& profiles)
     : task_(has_plain_run(task) ? as_plain_run(std::move(task), run_s) : std::move(task)),
       arms_{*task_.base_arm, task_.head_arm != nullptr ? *task_.head_arm : *task_.base_arm},
-      method_(method), sources_(sources), launcher_(launcher), profiles_(profiles) {
+      method_(method),
+      sources_(sources),
+      launcher_(launcher),
+      profiles_(profiles) {
   // Lockstep can't be sampled. On a shared core, the samples of a whole script would include the other's turns.
   const bool takes_turns = task_.pairing == Pairing::lockstep || method == SamplingMethod::script_hooks;
   if (takes_turns && task_.head_arm != nullptr) task_.pairing = Pairing::alternate;
@@ -72,7 +76,8 @@ void Profiler::limit_launches(double limit_s) {
 std::vector<ProfiledLaunch> Profiler::take_round(std::optional<double> limit_s) {
   if (limit_s) limit_launches(*limit_s);
   const std::array samplers = {make_sampler(), make_sampler()};
-  const std::vector<Launch> launches = launcher_.watched(task_, rounds_, random_, {samplers[0].get(), samplers[1].get()});
+  const std::vector<Launch> launches =
+      launcher_.watched(task_, rounds_, random_, {samplers[0].get(), samplers[1].get()});
   const std::size_t head = launches.size() - 1;
   for (std::size_t side = 0; side <= head; ++side) {
     const Launch& launch = launches[side];

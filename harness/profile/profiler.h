@@ -29,7 +29,8 @@ class Profiler {
  public:
   // Each launch times the calibrated task for about `run_s`, unless it's a whole program. The samples of all
   // rounds are added to `profiles`.
-  Profiler(Task task, SamplingMethod method, double run_s, ComparedSources& sources, Launcher& launcher, ComparedProfiles& profiles);
+  Profiler(Task task, SamplingMethod method, double run_s, ComparedSources& sources, Launcher& launcher,
+           ComparedProfiles& profiles);
   Profiler(const Profiler&) = delete;  // The task points to this object's arms.
 
   // Launches each version once, and returns base and head, or the only one. With `limit_s`, it returns nothing if that

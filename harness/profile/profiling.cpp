@@ -14,8 +14,11 @@
 #include "harness/process/language.h"
 #include "harness/process/machine/background_load.h"
 #include "harness/process/machine/quiet_machine.h"
+#include "harness/profile/cause_reading.h"
 #include "harness/profile/own_lines.h"
 #include "harness/profile/profile_summary.h"
+#include "harness/profile/profiler.h"
+#include "harness/profile/script_slowdown.h"
 #include "harness/runs/open_session.h"
 #include "harness/stats/summary.h"
 #include "harness/support/error.h"
@@ -26,9 +29,6 @@
 #include "harness/versions/local_rebuild.h"
 #include "harness/versions/unlisted_suites.h"
 #include "harness/versions/version_pair.h"
-#include "harness/profile/cause_reading.h"
-#include "harness/profile/profiler.h"
-#include "harness/profile/script_slowdown.h"
 
 namespace harness {
 namespace {
@@ -36,7 +36,7 @@ namespace {
 constexpr double min_stored_share = 0.002;      // two samples per second; rarer stacks and lines aren't worth a row
 constexpr double max_lost_sample_share = 0.05;  // losing a larger fraction of the samples is reported
 
-constexpr double run_s = 1;  // for each launch, which gives 1,000 samples
+constexpr double run_s = 1;                                           // for each launch, which gives 1,000 samples
 constexpr Effort profiling_effort{.batch_s = 0.005, .batches = 200};  // the same, for a task without a plain run
 constexpr double min_busy_share = 0.25;
 
@@ -74,7 +74,8 @@ void leave_out_tools_loop(StackProfile& stacks) {
 // little about that function.
 std::string running_line(const StackSample& sample) {
   const auto frames = std::span(sample.frames).first(std::min(sample.running_frames, sample.frames.size()));
-  const auto outermost = std::find_if(frames.rbegin(), frames.rend(), [](const SourceFrame& f) { return !f.file.empty(); });
+  const auto outermost =
+      std::find_if(frames.rbegin(), frames.rend(), [](const SourceFrame& f) { return !f.file.empty(); });
   if (outermost == frames.rend()) return "";
   const SourceFrame& frame = *std::ranges::find(frames, outermost->file, &SourceFrame::file);
   return frame.line > 0 ? fmt::format("{}:{}", frame.file, frame.line) : "";
@@ -106,7 +107,8 @@ class Profiling {
     if (const double others = load.share().value_or(0); others >= min_busy_share && !assumes_quiet_machine())
       result_.findings.push_back(profiled_on_busy_machine("", 100 * others));
     for (const auto& [function, lines] : samples_by_line_)
-      result_.hottest_lines[function] = std::ranges::max_element(lines, {}, [](const auto& line) { return line.second; })->first;
+      result_.hottest_lines[function] =
+          std::ranges::max_element(lines, {}, [](const auto& line) { return line.second; })->first;
     if (request_.sides) find_cause(task, session.id());
     report_limitations(task, session.id());
     tools_.store.conclude(
@@ -213,7 +215,8 @@ class Profiling {
     std::vector<ProfiledLaunch> round = first_round_with(SamplingMethod::usual, task);
     const std::optional<Runtime> runtime = round.back().stacks.runtime;
     if (!runtime) {
-      const bool lacks_lines = samples_machine_code(task) && std::ranges::none_of(round.back().stacks.samples, has_own_frame);
+      const bool lacks_lines =
+          samples_machine_code(task) && std::ranges::none_of(round.back().stacks.samples, has_own_frame);
       return lacks_lines ? first_round_with(SamplingMethod::symbols, task) : round;
     }
     if (runtime->has_profiler_hook && is_whole_program(task.base_arm->suite.kind)) {
@@ -221,8 +224,11 @@ class Profiling {
       if (!round.back().stacks.samples.empty()) return round;
       round = first_round_with(SamplingMethod::usual, task);  // It ignores its environment, as "python -I" does.
     }
-    const char* const remedy = runtime->has_profiler_hook ? "start it so that it reads PYTHONPATH or NODE_OPTIONS, without -I, -E or -S" : "use Java 17 or newer";
-    if (!runtime->has_function_names) result_.findings.push_back(notices::functions_of_runtime(benchmark_, runtime->name, remedy));
+    const char* const remedy = runtime->has_profiler_hook
+                                   ? "start it so that it reads PYTHONPATH or NODE_OPTIONS, without -I, -E or -S"
+                                   : "use Java 17 or newer";
+    if (!runtime->has_function_names)
+      result_.findings.push_back(notices::functions_of_runtime(benchmark_, runtime->name, remedy));
     return round;
   }
 
@@ -260,7 +266,8 @@ class Profiling {
       if (!line.empty()) samples_by_line_[sample.running_function][line] += sample.count;
     }
     const Sample time = time_sample(launch);
-    const auto add = [&](std::string_view metric_prefix, const std::map<std::string, double>& shares, double min_share) {
+    const auto add = [&](std::string_view metric_prefix, const std::map<std::string, double>& shares,
+                         double min_share) {
       for (const auto& [name, share] : shares) {
         if (share < min_share) continue;
         Sample sample = time;
@@ -299,7 +306,8 @@ class Profiling {
     found.profiles.is_reproduced = true;
     found.profiles.head.has_untimed_work |= is_slowdown_of_script(slowdown);
     read_location(slowdown, locate_extra_time(found.profiles, sources_.changes), sources_, found);
-    const Cause cause = with_commit_and_suspects(std::move(found), slowdown, sides_, sources_, tools_.launcher, cause_allowance_s(0));
+    const Cause cause =
+        with_commit_and_suspects(std::move(found), slowdown, sides_, sources_, tools_.launcher, cause_allowance_s(0));
     if (cause.missing != NoCause::none && cause.suspects.empty()) return;
     result_.cause = cause;
     tools_.store.add(session, finding_of(cause));

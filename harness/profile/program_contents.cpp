@@ -5,8 +5,8 @@
 #include <filesystem>
 
 #include "harness/source/file_kinds.h"
-#include "harness/support/whole_file.h"
 #include "harness/source/functions.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -5,8 +5,8 @@
 #include <map>
 #include <set>
 
-#include "harness/source/file_kinds.h"
 #include "harness/source/comments.h"
+#include "harness/source/file_kinds.h"
 #include "harness/source/functions.h"
 #include "harness/source/outline.h"
 #include "harness/source/words.h"

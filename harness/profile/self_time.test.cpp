@@ -23,7 +23,9 @@ TEST(SelfTime, GivesEveryPlaceAName) {
   FunctionNames names;
   std::vector<std::string> found;
   for (const Hit& hit : hits) found.push_back(names.of(hit, watched(hits)));
-  const std::vector<std::string> want = {"[lib.so]", "[lib.so]", "[old.so]", "[made while running]", "[vdso]", "[made while running]", "[kernel]", "[child.so]"};
+  const std::vector<std::string> want = {
+      "[lib.so]", "[lib.so]",  "[old.so]", "[made while running]", "[vdso]", "[made while running]",
+      "[kernel]", "[child.so]"};
   EXPECT_EQ(found, want) << "what was mapped last counts; beside all maps is made while running";
 }
 

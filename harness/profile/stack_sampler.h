@@ -3,13 +3,13 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <vector>
-#include <optional>
 
 #include "harness/pairing/launcher.h"
-#include "harness/support/temporary.h"
 #include "harness/profile/sampled_runtime.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 

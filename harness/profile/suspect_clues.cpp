@@ -8,8 +8,8 @@
 #include "harness/process/language.h"
 #include "harness/process/tracing/opened_files.h"
 #include "harness/profile/program_contents.h"
-#include "harness/versions/file_footprints.h"
 #include "harness/source/words.h"
+#include "harness/versions/file_footprints.h"
 
 namespace harness {
 namespace {

@@ -7,13 +7,13 @@
 #include <optional>
 #include <regex>
 
-#include "harness/source/file_kinds.h"
 #include "harness/profile/program_contents.h"
-#include "harness/versions/benchmark_files.h"
-#include "harness/source/words.h"
 #include "harness/source/comments.h"
+#include "harness/source/file_kinds.h"
 #include "harness/source/functions.h"
 #include "harness/source/outline.h"
+#include "harness/source/words.h"
+#include "harness/versions/benchmark_files.h"
 
 namespace harness {
 namespace {

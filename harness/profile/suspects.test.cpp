@@ -12,8 +12,8 @@
 #include "harness/profile/cause_search.h"
 #include "harness/profile/renames.h"
 #include "harness/profile/wasm_sources.h"
-#include "harness/source/words.h"
 #include "harness/source/functions.h"
+#include "harness/source/words.h"
 
 namespace harness {
 namespace {

@@ -5,8 +5,8 @@
 #include <tuple>
 
 #include "harness/source/file_kinds.h"
-#include "harness/source/words.h"
 #include "harness/source/functions.h"
+#include "harness/source/words.h"
 
 namespace harness {
 

@@ -291,9 +291,10 @@ class Backfill {
     const Deadline start = tools_.launcher.now();
     std::vector<BenchmarkFailure> failures;
     if (const auto tasks = is_timed_ ? timed_tasks(prepared, code) : std::vector<TimedTask>(); !tasks.empty()) {
-      failures =
-          time_build({tools_, effort_, random_, prepared.session->id(), is_counted_ ? 0.5 * limit_s : limit_s, request_.launches}, {tasks})
-              .failures;
+      failures = time_build({tools_, effort_, random_, prepared.session->id(), is_counted_ ? 0.5 * limit_s : limit_s,
+                             request_.launches},
+                            {tasks})
+                     .failures;
     }
     std::vector<Word<Metric>> followed = request_.metrics;
     if (current_config_) std::ranges::copy(current_config_->policy.metrics, std::back_inserter(followed));

@@ -64,8 +64,7 @@ std::vector<TimedTask> StoredBackfill::tasks_of(const OpenSession& session, cons
     if (l.failure.empty() && l.mode == Mode::time) ++taken[{l.lane, l.impl, l.benchmarks.at(0)}];
   }
   std::vector<TimedTask> timed;
-  for (const Task& t : tasks)
-    timed.push_back({t, taken[{t.base_arm->listing.lane, t.base.impl, t.base.name}]});
+  for (const Task& t : tasks) timed.push_back({t, taken[{t.base_arm->listing.lane, t.base.impl, t.base.name}]});
   return timed;
 }
 

@@ -17,8 +17,8 @@ namespace harness {
 void reuse_surveys(const Version& version, BuildCode& code, std::span<const Task> tasks, std::span<const Session> runs,
                    Store& store, const Repository& repository);
 
-// Copies the launches of each task whose code one of these runs has timed into `session`, and removes that task. The copies keep their
-// own start times.
+// Copies the launches of each task whose code one of these runs has timed into `session`, and removes that task. The
+// copies keep their own start times.
 void reuse_launches(std::vector<TimedTask>& tasks, std::int64_t session, std::span<const Session> runs, Store& store);
 
 }  // namespace harness

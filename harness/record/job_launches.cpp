@@ -142,13 +142,15 @@ std::vector<JobLaunch> calibrate_job(const RoundJob& job, std::span<const RoundT
   std::vector<Task*> group;
   results.reserve(job.first.size());  // `group` points into it.
   group.reserve(job.first.size());
-  for (const std::size_t i : job.first) group.push_back(&results.emplace_back(JobLaunch{i, {}}).calibrated.emplace(tasks[i].task));
+  for (const std::size_t i : job.first)
+    group.push_back(&results.emplace_back(JobLaunch{i, {}}).calibrated.emplace(tasks[i].task));
   std::vector<Launch> launches = calibrate_together(group, context.effort, context.launcher, context.random);
   for (std::size_t i = 0; i < results.size(); ++i) results[i].launch = std::move(launches[i]);
   return results;
 }
 
-std::vector<JobLaunch> launch_as_calibrated(const RoundJob& job, std::span<const RoundTask> tasks, const JobContext& context) {
+std::vector<JobLaunch> launch_as_calibrated(const RoundJob& job, std::span<const RoundTask> tasks,
+                                            const JobContext& context) {
   std::vector<const Task*> group;
   group.reserve(job.first.size());
   for (const std::size_t i : job.first) group.push_back(&tasks[i].task);
@@ -169,10 +171,12 @@ bool can_count_as_launch(const Launch& calibration) {
 
 std::vector<JobLaunch> launch_job(const RoundJob& job, std::span<const RoundTask> tasks, const JobContext& context) {
   if (job.method == JobMethod::calibration) return calibrate_job(job, tasks, context);
-  if (job.method == JobMethod::own_processes) return launch_in_own_processes(job, tasks, context.launcher, context.random);
+  if (job.method == JobMethod::own_processes)
+    return launch_in_own_processes(job, tasks, context.launcher, context.random);
   std::vector<JobLaunch> results;
   if (job.method == JobMethod::as_calibrated) results = launch_as_calibrated(job, tasks, context);
-  if (job.method == JobMethod::one_process) results = launch_in_one_process(job, tasks, context.launcher, context.random);
+  if (job.method == JobMethod::one_process)
+    results = launch_in_one_process(job, tasks, context.launcher, context.random);
   if (job.method == JobMethod::lockstep) results = launch_in_lockstep(job, tasks, context.launcher, context.random);
   // One crash makes all benchmarks of a process fail, so each is launched again alone.
   for (JobLaunch& result : results) {

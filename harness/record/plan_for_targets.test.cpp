@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+
 #include <set>
 
 namespace harness {
@@ -40,7 +41,8 @@ budget::Budget target(const std::string& id, const std::string& benchmark, int t
 std::set<std::string> needed(const std::vector<budget::Budget>& targets, const Platforms& platforms) {
   std::set<std::string> names;
   for (const Need& need : needs_of(targets, {}, platforms.offered)) {
-    for (const budget::Place& place : {need.own, need.other.value_or(need.own)}) names.insert(place.benchmark + " " + place.lane);
+    for (const budget::Place& place : {need.own, need.other.value_or(need.own)})
+      names.insert(place.benchmark + " " + place.lane);
   }
   return names;
 }
@@ -49,7 +51,8 @@ TEST(PlanForTargets, AddsOnlyComparedPlatforms) {
   const Platforms platforms;
   std::vector<budget::Budget> targets = {target("quick", "relu", 1), target("vectors", "dot", 2)};
   targets[1].versus = "lane=native/scalar";
-  EXPECT_THAT(needed(targets, platforms), UnorderedElementsAre("relu native/avx2", "dot native/avx2", "dot native/scalar"));
+  EXPECT_THAT(needed(targets, platforms),
+              UnorderedElementsAre("relu native/avx2", "dot native/avx2", "dot native/scalar"));
 }
 
 TEST(PlanForTargets, StartsABrowserOnlyForBenchmarksComparedWithIt) {

@@ -1,18 +1,18 @@
 #include "harness/record/round_plan.h"
 
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <map>
 #include <set>
 #include <string>
 #include <tuple>
 #include <utility>
-#include <array>
 
 #include "harness/model/platforms.h"
 #include "harness/pairing/exclusive_runs.h"
-#include "harness/versions/target_suites.h"
 #include "harness/pairing/groups.h"
+#include "harness/versions/target_suites.h"
 
 namespace harness {
 namespace {
@@ -70,7 +70,8 @@ class RoundPlanner {
     const bool is_calibrated = !tasks_[own].is_on_request || !tasks_[other].is_on_request;
     const bool is_quiet = needs_whole_machine(a) || needs_whole_machine(b) || tasks_[other].is_bound || is_calibrated;
     RoundJob job{.is_quiet = is_quiet, .first = {own, other}};
-    const bool can_group = can_join_process(tasks_[own], is_quiet) && can_join_process(tasks_[other], is_quiet) && a.base.name == b.base.name;
+    const bool can_group = can_join_process(tasks_[own], is_quiet) && can_join_process(tasks_[other], is_quiet) &&
+                           a.base.name == b.base.name;
     if (can_group && a.base_arm == b.base_arm) {
       job.method = JobMethod::one_process;
     } else if (can_group && a.base_arm->listing.lockstep && b.base_arm->listing.lockstep) {

@@ -98,7 +98,8 @@ TimingPlan plan_with_targets(const budget::Targets& targets, const std::vector<s
   Selection with_on_demand = selection;
   with_on_demand.on_demand = true;
   TimingPlan plan{.targets = targets.budgets, .offered = tasks_of(arms, with_on_demand)};
-  plan.needs = needs_of(plan.targets, budget::chart_rows(budget::charts_of(project.empty() ? "." : project)), plan.offered);
+  plan.needs =
+      needs_of(plan.targets, budget::chart_rows(budget::charts_of(project.empty() ? "." : project)), plan.offered);
   if (is_only_for_targets && plan.needs.empty())
     throw Error(Exit::usage,
                 "nothing to measure: no target or chart uses these benchmarks; list the targets: swarmperf targets");

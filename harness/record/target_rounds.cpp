@@ -68,7 +68,8 @@ bool TargetRounds::is_quick_line_chart(std::size_t group) const {
 }
 
 bool TargetRounds::has_browser(const RoundRequest& request) const {
-  return std::ranges::any_of(request.members(), [&](std::size_t i) { return is_browser_platform(tasks_[i].task.base_arm->listing.lane); });
+  return std::ranges::any_of(request.members(),
+                             [&](std::size_t i) { return is_browser_platform(tasks_[i].task.base_arm->listing.lane); });
 }
 
 double TargetRounds::cost_s(const RoundRequest& request) const {
@@ -126,7 +127,8 @@ std::vector<RoundRequest> TargetRounds::usual_requests(std::int64_t round, std::
   for (const auto& [key, q] : quantities_) {
     // A slow value needs no third launch if two have decided its targets. The points of a line chart need their
     // intervals.
-    const bool is_slow_value = q.is_for_target && !q.request.other && tasks_[q.request.own].chart_group == 0 && cost_s(q.request) >= slow_launch_s;
+    const bool is_slow_value = q.is_for_target && !q.request.other && tasks_[q.request.own].chart_group == 0 &&
+                               cost_s(q.request) >= slow_launch_s;
     const bool is_decided = may_stop_early && rounds_done(q) >= 2 && !undecided.contains(q.request.own);
     const bool has_enough = rounds_done(q) >= (fixed_rounds > 0 ? fixed_rounds : min_rounds(q));
     if (can_measure(q.request, tasks_) && !has_enough && !(is_slow_value && is_decided)) requests.push_back(q.request);
@@ -156,7 +158,9 @@ std::vector<RoundRequest> TargetRounds::deciding_requests(double elapsed_s, doub
   }
   const auto spent_after_next_s = [&](const Quantity* q) { return q->extra_s + deciding_cost_s(q->request); };
   // Quick quantities get their share first, because one round of the slow ones may take all of the time.
-  const auto goes_first = [&](const Quantity* q) { return deciding_cost_s(q->request) < slow_launch_s && q->extra_s < quick_share_s; };
+  const auto goes_first = [&](const Quantity* q) {
+    return deciding_cost_s(q->request) < slow_launch_s && q->extra_s < quick_share_s;
+  };
   if (std::ranges::any_of(open, goes_first)) {
     std::erase_if(open, std::not_fn(goes_first));
   } else if (!open.empty()) {
@@ -164,7 +168,9 @@ std::vector<RoundRequest> TargetRounds::deciding_requests(double elapsed_s, doub
     extra.allowance_s = std::max(extra.allowance_s + allowance_step_s, least_s);
     // A slow quantity with fewer than the usual launches is measured right away, because one more launch narrows its
     // interval the most.
-    std::erase_if(open, [&](const Quantity* q) { return spent_after_next_s(q) > extra.allowance_s && rounds_done(*q) >= usual_rounds; });
+    std::erase_if(open, [&](const Quantity* q) {
+      return spent_after_next_s(q) > extra.allowance_s && rounds_done(*q) >= usual_rounds;
+    });
   }
   std::vector<RoundRequest> requests;
   for (Quantity* q : open) {
@@ -185,7 +191,8 @@ double TargetRounds::left_s(double elapsed_s, std::size_t cores) const {
   double usual_s = 0;
   for (const auto& [key, q] : quantities_) {
     const std::int64_t rounds_left = can_measure(q.request, tasks_) ? min_rounds(q) - rounds_done(q) : 0;
-    usual_s += double(std::max<std::int64_t>(rounds_left, 0)) * cost_s(q.request) / (q.request.other ? double(cores) : 1);
+    usual_s +=
+        double(std::max<std::int64_t>(rounds_left, 0)) * cost_s(q.request) / (q.request.other ? double(cores) : 1);
   }
   return usual_s + extra_time_s(elapsed_s + usual_s);
 }

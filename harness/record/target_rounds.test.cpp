@@ -1,7 +1,5 @@
 // Tests a run for targets on a simulated machine: which benchmarks are launched, which run together, how often they
 // run, and what results the targets get.
-#include "harness/record/timing.h"
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -15,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/record/timing.h"
 #include "harness/runs/open_session.h"
 #include "harness/support/temporary.h"
 #include "harness/targets/charts.h"
@@ -221,7 +220,8 @@ TEST_F(TimedInRounds, AFullRunDecidesTargetsInTheSameWay) {
   for (const bool is_declared : {true, false}) {
     simd_.listing.declared = is_declared;
     offered_.clear(), targets_.budgets.clear(), machine_.launches.clear();
-    selected_ = {{offer("far", "own", simd_, 1e-6)}, {offer("on", "own", simd_, 1e-6)}, {offer("other", "own", simd_, 1e-6)}};
+    selected_ = {
+        {offer("far", "own", simd_, 1e-6)}, {offer("on", "own", simd_, 1e-6)}, {offer("other", "own", simd_, 1e-6)}};
     offer("far", "naive", simd_, 20e-6);
     offer("on", "naive", simd_, 4e-6);
     for (const char* name : {"far", "on"}) target(name, ">= 4x", "impl=naive");

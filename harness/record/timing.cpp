@@ -54,7 +54,8 @@ std::vector<RoundTask> tasks_of_plan(const TimingPlan& plan) {
   for (Task& task : plan.tasks()) {
     const bool is_on_request = task.base_arm->listing.declared && needed.contains(place_of_task(task));
     const std::int64_t taken = tasks.size() < plan.selected.size() ? plan.selected[tasks.size()].taken : 0;
-    tasks.push_back({{std::move(task), taken}, is_on_request ? TaskState::ready : TaskState::needs_calibration, is_on_request});
+    tasks.push_back(
+        {{std::move(task), taken}, is_on_request ? TaskState::ready : TaskState::needs_calibration, is_on_request});
   }
   return tasks;
 }
@@ -85,7 +86,9 @@ void note_duration(RoundTask& t, const Launch& launch, const RoundJob& job) {
 class Schedule {
  public:
   Schedule(const TimingContext& context, const TimingPlan& plan)
-      : context_(context), selected_(plan.selected.size()), tasks_(tasks_of_plan(plan)),
+      : context_(context),
+        selected_(plan.selected.size()),
+        tasks_(tasks_of_plan(plan)),
         targets_(plan.targets, plan.needs, tasks_) {
     for (RoundTask& t : tasks_) t.must_run_alone = cores_.size() == 1;
   }
@@ -171,7 +174,9 @@ class Schedule {
     for (std::size_t i = 0; i < concurrent.size(); ++i) generators.emplace_back(context_.random());
     parallel_for_each<std::vector<JobLaunch>>(
         concurrent.size(), std::min(cores_.size(), concurrent.size()), [&] { return may_begin_job(); },
-        [&](std::size_t i, std::size_t core) { return launch_job(concurrent[i], snapshot, {*cores_[core], generators[i], context_.effort, round_ - 1}); },
+        [&](std::size_t i, std::size_t core) {
+          return launch_job(concurrent[i], snapshot, {*cores_[core], generators[i], context_.effort, round_ - 1});
+        },
         [&](std::size_t i, std::vector<JobLaunch> results) { record(concurrent[i], std::move(results)); });
     std::vector<RoundJob> quiet = jobs_for(requests, true);
     if (!is_calibrating()) std::shuffle(quiet.begin(), quiet.end(), context_.random);
@@ -184,7 +189,8 @@ class Schedule {
 
   std::vector<RoundJob> jobs_for(std::vector<RoundRequest> requests, bool are_quiet) const {
     std::erase_if(requests, [&](const RoundRequest& request) {
-      return is_calibrating() ? tasks_[request.own].state != TaskState::needs_calibration : !can_measure(request, tasks_);
+      return is_calibrating() ? tasks_[request.own].state != TaskState::needs_calibration
+                              : !can_measure(request, tasks_);
     });
     std::vector<RoundJob> jobs = plan_round(tasks_, requests);
     std::erase_if(jobs, [&](const RoundJob& job) { return job.is_quiet != are_quiet; });
@@ -232,8 +238,11 @@ class Schedule {
     calibrated_round_s_ = calibrated_round_s_ + t.launch_s;
     if (context_.launches == 0 && can_count_as_launch(launch)) progress_[task].calibration = launch;
     const double cores = may_run_concurrently(t) ? double(cores_.size()) : 1;
-    const std::int64_t later = context_.launches > 0 ? context_.launches : context_.limit_s > 0 ? max_launches : usual_rounds;
-    calibration_forecast_.tried(t.task, double(launch.elapsed_ns) * 1e-9 / cores, t.launch_s * double(later) / (t.together > 1 ? 1 : cores));
+    const std::int64_t later = context_.launches > 0  ? context_.launches
+                               : context_.limit_s > 0 ? max_launches
+                                                      : usual_rounds;
+    calibration_forecast_.tried(t.task, double(launch.elapsed_ns) * 1e-9 / cores,
+                                t.launch_s * double(later) / (t.together > 1 ? 1 : cores));
   }
 
   // Returns false if the launch failed. If it only collided with another process, its task runs alone from now on.
@@ -299,7 +308,8 @@ class Schedule {
   }
 
   bool can_forecast() const {
-    return std::ranges::none_of(tasks_, [](const RoundTask& t) { return t.state == TaskState::ready && t.launch_s == 0; });
+    return std::ranges::none_of(tasks_,
+                                [](const RoundTask& t) { return t.state == TaskState::ready && t.launch_s == 0; });
   }
 
   // If its launches agree, a benchmark only needs the usual rounds. Otherwise, this expects half of the remaining ones.
@@ -316,7 +326,8 @@ class Schedule {
     for (std::size_t i = 0; i < selected_; ++i) {
       const RoundTask& t = tasks_[i];
       if (needs_precision(i))
-        work.push_back({&t.task, double(launches_left(i)), t.launch_s, t.together, may_run_concurrently(t) ? cores_.size() : 1});
+        work.push_back(
+            {&t.task, double(launches_left(i)), t.launch_s, t.together, may_run_concurrently(t) ? cores_.size() : 1});
     }
     const double all_s = time_left(work, false) + targets_.left_s(elapsed_s(), cores_.size());
     return within_limit_s(all_s);
@@ -331,7 +342,8 @@ class Schedule {
   void show(const RoundJob& job) {
     const double done_s = elapsed_s();
     const double rest_s = is_calibrating() ? within_limit_s(calibration_forecast_.left_s()) : left_s();
-    tools_.listener.show(done_s / (done_s + rest_s + 1e-9), rest_s, (is_calibrating() ? "trying " : "") + tasks_[job.first[0]].task.base.name);
+    tools_.listener.show(done_s / (done_s + rest_s + 1e-9), rest_s,
+                         (is_calibrating() ? "trying " : "") + tasks_[job.first[0]].task.base.name);
   }
 
   void report_disturbances() {

@@ -6,6 +6,7 @@
 #include <set>
 #include <sstream>
 #include <utility>
+
 #include "harness/source/file_kinds.h"
 #include "harness/source/words.h"
 
@@ -93,7 +94,8 @@ std::vector<std::string> lines_with_code(const std::string& path, const std::str
       if (is_in_comment || line.find_first_not_of(" \t\r", end + 2) == std::string::npos) continue;
     }
     const bool is_comment = is_script ? line[first] == '#' : line.compare(first, 2, "//") == 0;
-    if (!is_comment || has_code_in_comments || std::regex_search(line.substr(first, 100), directive)) lines.push_back(line);
+    if (!is_comment || has_code_in_comments || std::regex_search(line.substr(first, 100), directive))
+      lines.push_back(line);
   }
   return lines;
 }

@@ -2,9 +2,11 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+
 #include <algorithm>
 #include <array>
 #include <regex>
+
 #include "harness/source/comments.h"
 #include "harness/source/file_kinds.h"
 #include "harness/source/outline.h"

@@ -1,6 +1,5 @@
 #include "harness/source/outline.h"
 
-
 #include <algorithm>
 #include <regex>
 

@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-
 namespace harness {
 
 using OutlinedLines = std::vector<std::string>;

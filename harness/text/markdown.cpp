@@ -257,7 +257,8 @@ std::string markdown(const GatePage& page, std::size_t limit_bytes) {
   shown.has_lanes = lanes.size() > 1;
   std::vector<Finding> first, urgent, others;
   for (const Finding& f : page.findings) {
-    const bool comes_first = f.code == notices::message_accepts_nothing.code || f.code == notices::noise_does_not_block.code;
+    const bool comes_first =
+        f.code == notices::message_accepts_nothing.code || f.code == notices::noise_does_not_block.code;
     if (!cause_in(f)) (comes_first ? first : f.urgency == Urgency::note ? others : urgent).push_back(f);
   }
   const std::string next = commands(page), end = details_end(page);

@@ -6,11 +6,11 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "harness/source/words.h"
 #include "harness/support/whole_file.h"
 #include "harness/versions/benchmark_files.h"
 #include "harness/versions/file_footprints.h"
 #include "harness/versions/source_edits.h"
-#include "harness/source/words.h"
 
 namespace harness {
 namespace {

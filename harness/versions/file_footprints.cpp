@@ -12,7 +12,6 @@
 #include <string_view>
 
 #include "harness/git/artefacts.h"
-#include "harness/source/file_kinds.h"
 #include "harness/model/platforms.h"
 #include "harness/pairing/batch_length.h"
 #include "harness/pairing/benchmark_function.h"
@@ -31,6 +30,7 @@
 #include "harness/process/starting/private_folders.h"
 #include "harness/process/starting/started_program.h"
 #include "harness/process/tracing/opened_files.h"
+#include "harness/source/file_kinds.h"
 #include "harness/support/hash_text.h"
 #include "harness/support/script_files.h"
 #include "harness/support/temporary.h"

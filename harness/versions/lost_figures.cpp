@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "harness/process/scripts/script_suite.h"
+#include "harness/source/comments.h"
 #include "harness/support/secrets.h"
 #include "harness/support/trimmed.h"
 #include "harness/support/whole_file.h"
@@ -16,7 +17,6 @@
 #include "harness/versions/command_edits.h"
 #include "harness/versions/command_files.h"
 #include "harness/versions/file_footprints.h"
-#include "harness/source/comments.h"
 
 namespace harness {
 namespace {
@@ -25,7 +25,8 @@ namespace fs = std::filesystem;
 
 std::multiset<std::string> code_lines_of(const fs::path& file) {
   std::multiset<std::string> lines;
-  for (const std::string& line : lines_with_code(file, whole_file(file).value_or(""))) lines.insert(trimmed(line, " \t\r"));
+  for (const std::string& line : lines_with_code(file, whole_file(file).value_or("")))
+    lines.insert(trimmed(line, " \t\r"));
   return lines;
 }
 

@@ -11,11 +11,11 @@
 
 #include "harness/git/checked_git.h"
 #include "harness/git/diff.h"
+#include "harness/source/outline.h"
+#include "harness/source/words.h"
 #include "harness/support/lower_case.h"
 #include "harness/support/temporary.h"
 #include "harness/versions/benchmark_files.h"
-#include "harness/source/words.h"
-#include "harness/source/outline.h"
 
 namespace harness {
 namespace {

@@ -8,11 +8,11 @@
 #include <span>
 #include <vector>
 
-#include "harness/source/file_kinds.h"
 #include "harness/git/git.h"
 #include "harness/git/sources.h"
 #include "harness/model/listener.h"
 #include "harness/process/language.h"
+#include "harness/source/file_kinds.h"
 #include "harness/support/error.h"
 #include "harness/versions/file_footprints.h"
 #include "harness/versions/listed_versions.h"

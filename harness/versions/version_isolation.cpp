@@ -19,12 +19,12 @@
 
 #include "harness/builds/build_cache.h"
 #include "harness/git/artefacts.h"
-#include "harness/source/file_kinds.h"
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/process/language.h"
 #include "harness/process/machine/machine.h"
 #include "harness/process/starting/step_log.h"
 #include "harness/process/tracing/opened_files.h"
+#include "harness/source/file_kinds.h"
 #include "harness/support/limited_json.h"
 #include "harness/support/script_files.h"
 #include "harness/support/whole_file.h"

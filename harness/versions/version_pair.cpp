@@ -15,11 +15,13 @@
 #include <vector>
 
 #include "harness/gate/policy.h"
+#include "harness/git/commits.h"
 #include "harness/git/sources.h"
 #include "harness/git/unfetched_submodules.h"
 #include "harness/model/listener.h"
 #include "harness/model/notice.h"
 #include "harness/model/notices.h"
+#include "harness/model/review_notices.h"
 #include "harness/process/language.h"
 #include "harness/process/protocol/runtime_traits.h"
 #include "harness/process/starting/shell.h"
@@ -44,8 +46,6 @@
 #include "harness/versions/unregistered_benchmarks.h"
 #include "harness/versions/unused_changes.h"
 #include "harness/versions/version_isolation.h"
-#include "harness/git/commits.h"
-#include "harness/model/review_notices.h"
 
 namespace harness {
 namespace {

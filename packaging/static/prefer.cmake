@@ -6,7 +6,7 @@ if(NOT SWARMPERF_STATIC)
 endif()
 
 set(advice "Build packages on Debian 12. For this machine, scripts/build tool is enough")
-foreach(name archive dw elf sqlite3 utf8proc xxhash z bz2 lzma nettle zstd c)
+foreach(name archive dw elf event sqlite3 utf8proc xxhash z bz2 lzma nettle zstd c)
   find_library(archive_of_${name} lib${name}.a)
   if(NOT archive_of_${name})
     message(FATAL_ERROR "A static program needs lib${name}.a, which isn't installed. ${advice}")

@@ -13,10 +13,10 @@
 #include <vector>
 
 #include "harness/config/config.h"
-#include "harness/source/file_kinds.h"
 #include "harness/git/repository.h"
 #include "harness/languages/go/go_code.h"
 #include "harness/process/starting/shell.h"
+#include "harness/source/file_kinds.h"
 #include "harness/support/error.h"
 #include "harness/versions/command_files.h"
 #include "harness/versions/file_footprints.h"

@@ -14,12 +14,12 @@
 #include "harness/process/language.h"
 #include "harness/process/starting/started_program.h"
 #include "harness/profile/program_stack_sampler.h"
+#include "harness/profile/stack_sampler.h"
 #include "harness/support/error.h"
 #include "harness/support/limited_json.h"
 #include "harness/support/script_files.h"
 #include "harness/support/whole_file.h"
 #include "harness/versions/version_pair.h"
-#include "harness/profile/stack_sampler.h"
 
 namespace harness {
 namespace {

@@ -1,12 +1,10 @@
-// Serves a few small texts to browsers on this machine, over HTTP/1.1 with one connection per request. It listens only
-// on 127.0.0.1, and rejects requests that name another host, which defeats DNS rebinding.
-//
-// It's written from scratch because swarmperf is linked statically, and Debian ships its C++ HTTP servers only as
-// shared libraries.
+// Serves a few small texts to browsers on this machine, through libevent. It listens only on 127.0.0.1, and rejects
+// requests that name another host, which defeats DNS rebinding.
 #pragma once
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 
 namespace live {
@@ -14,7 +12,7 @@ namespace live {
 // The response for a path. An empty `type` means that the path doesn't exist.
 struct Resource {
   std::string type, body;
-  std::string status = "200 OK";
+  int status = 200;
 };
 
 class LocalServer {
@@ -30,7 +28,8 @@ class LocalServer {
   void serve(const std::function<Resource(const std::string& path)>& find);
 
  private:
-  int socket_;
+  struct Library;
+  const std::unique_ptr<Library> library_;
   std::uint16_t port_ = 0;
 };
 
