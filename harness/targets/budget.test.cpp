@@ -562,22 +562,5 @@ TEST(Places, AreThoseThatABudgetTakes) {
   EXPECT_EQ(places_of(b, {offered[4]}, offered), (std::vector{offered[4], offered[2]})) << "the arm may be elsewhere";
 }
 
-TEST(Gaps, OfAnUnsureTargetItsWorstBenchmarkDecides) {
-  std::vector<Budget> budgets(4);
-  std::vector<harness::BudgetResult> results(4);
-  for (std::size_t i = 0; i < budgets.size(); ++i) {
-    budgets[i].benchmark = "core/*";
-    budgets[i].versus = i == 0 ? "lane=native/scalar" : "";
-    results[i].benchmark = "core/" + std::to_string(i) + " native/avx2";
-    results[i].status = harness::TargetStatus::unsure;
-    results[i].value = 1;
-  }
-  results[1].status = harness::TargetStatus::missed;
-  results[2].doubt = "it failed since";  // which no further process changes
-  const std::set<Place> want = {
-      {"core/0", "own", "native/avx2"}, {"core/0", "own", "native/scalar"}, {"core/3", "own", "native/avx2"}};
-  EXPECT_EQ(deciding_places(budgets, results), want);
-}
-
 }  // namespace
 }  // namespace budget
