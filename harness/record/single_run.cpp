@@ -16,6 +16,7 @@
 #include "harness/model/notices.h"
 #include "harness/process/machine/machine.h"
 #include "harness/record/plan_for_targets.h"
+#include "harness/record/timing.h"
 #include "harness/runs/open_session.h"
 #include "harness/support/error.h"
 #include "harness/targets/charts.h"

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/record/timing.h"
+#include "harness/record/benchmark_failure.h"
 #include "harness/runs/summary.h"
 #include "harness/versions/measurement_tools.h"
 #include "harness/versions/request.h"

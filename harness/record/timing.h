@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/record/benchmark_failure.h"
 #include "harness/record/plan_for_targets.h"
 #include "harness/record/timed_task.h"
 #include "harness/versions/measurement_tools.h"
@@ -33,12 +34,6 @@ struct TimingPlan {
   std::vector<Task> tasks() const;
 };
 
-// A benchmark that failed, and wasn't launched again.
-struct BenchmarkFailure {
-  std::int64_t session;
-  std::string suite_name, benchmark, impl, lane, why;
-  bool skipped = false;  // the suite itself skipped it; `why` has the reason
-};
 BenchmarkFailure failed(std::int64_t session, const Task& task, const Launch& launch);
 
 struct TimingResult {
