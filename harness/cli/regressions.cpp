@@ -45,6 +45,11 @@ struct Options {
   bool all = false, writes_file = false;
 };
 
+std::string shown_note(const Regression& r) {
+  const bool lacks_reason = r.state == RegressionState::acknowledged && r.note.find(r.reason) == std::string::npos;
+  return lacks_reason ? "accepted: " + r.reason + (r.note.empty() ? "" : "; " + r.note) : r.note;
+}
+
 Series series_of(const Regression& r, const std::vector<StoredSeries>& all) {
   const auto found = std::find_if(all.begin(), all.end(),
                                   [&](const StoredSeries& s) { return s.id == (r.series & ~earlier_runs_bit); });
@@ -130,7 +135,7 @@ json json_of(const Regression& r, const Series& what, History& history, const Pr
           {"commit_after", r.commit_after},
           {"commits", commits_json(project, r.commit_before, r.commit_after)},
           {"owner", r.owner},
-          {"note", r.note},
+          {"note", shown_note(r)},
           {"events", events}};
 }
 
@@ -229,7 +234,7 @@ Exit show(const Options& options) {
                  (is_open && !present.is_drift(r) && can_be_bisected(what, r.commit_before, r.commit_after, project));
     rows.push_back({r.id == 0 ? "-" : fmt::format("#{}", r.id), screen_word(r.state), name_with_metric(what), what.lane,
                     size_text(r, what, present, level_before(*store, history, r, what)),
-                    trend::age_text(now_ns() - present.since_ns(r)), blame, r.owner, r.note});
+                    trend::age_text(now_ns() - present.since_ns(r)), blame, r.owner, shown_note(r)});
     if (options.common.json) out["results"].push_back(json_of(r, what, history, present, project));
   }
   if (options.common.json) {

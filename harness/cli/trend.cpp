@@ -250,7 +250,8 @@ std::string changes_table(const trend::ScanResult& looked, bool classes) {
 
 void print_text(const trend::ScanResult& looked, const std::vector<ResultsByMachine>& machines, const std::string& db,
                 const std::string& project, const Options& options) {
-  if (looked.short_ones < looked.histories.size() || !trend::slower(looked).empty()) {
+  const trend::HistoryResult result = trend::history_result(looked);
+  if (looked.short_ones < looked.histories.size() || !result.slower.empty() || !result.accepted.empty()) {
     const TrendScreen screen{.room = screen_width(),
                              .utf8 = verdict_word(Shown::slower) == verdict_word(Shown::slower, true),
                              .all = options.all,
@@ -303,9 +304,19 @@ void print_json(const trend::ScanResult& looked, const std::vector<ResultsByMach
                               {"reference", c.reference},
                               {"cohort", c.cohort}});
   }
+  const trend::HistoryResult result = trend::history_result(looked);
+  for (const auto& [key, blocks] :
+       {std::pair{"slower", &result.slower}, {"accepted", &result.accepted}, {"faster", &result.faster}}) {
+    std::set<std::string> benchmarks;
+    for (const trend::Block& block : *blocks) {
+      for (const trend::CurrentChange& entry : block.entries) benchmarks.insert(entry.history->stored.series.benchmark);
+    }
+    out[key] = benchmarks;
+  }
   out["series"] = looked.histories.size();
   out["too_noisy"] = looked.noisy;
-  out["far_off"] = looked.far_off;
+  out["far_off"] = nlohmann::json::array();
+  for (const auto& [benchmark, change] : looked.far_off) out["far_off"].push_back(benchmark);
   out["machines"] = screens::machines_as_json(machines);
   out["turns"] = nlohmann::json::array();
   for (const trend::Turn& t : looked.turns) {

@@ -114,6 +114,10 @@ class BlockLayout {
     if (!block.is_drift && !block.commit_after.empty() && block.commit_before != block.commit_after)
       subtitle += fmt::format(", {}..{}", short_commit(block.commit_before), short_commit(block.commit_after));
     for (const std::string& line : wrapped(subtitle, screen_.room - 2)) out += "  " + line + "\n";
+    if (block.is_accepted) {
+      for (const std::string& line : wrapped(visible(trend::acceptance_text(block)), screen_.room - 2))
+        out += "  " + line + "\n";
+    }
     if (shows_changed_functions && !name.commit.id.empty()) {
       const std::string edited =
           trend::edited_text(trend::edited_functions(screen_.commits.project, block.commit_before, block.commit_after,
@@ -202,14 +206,15 @@ bool can_be_bisected(const Series& series, const std::string& before, const std:
 }
 
 std::string trend_summary_text(const trend::ScanResult& scan, const TrendScreen& screen) {
-  const std::vector<Block> slower = trend::slower(scan), faster = trend::faster(scan), changed = trend::changed(scan);
-  std::string out = coloured(trend::headline(scan, slower), slower.empty() ? Direction::none : Direction::worse) + "\n";
+  const trend::HistoryResult result = trend::history_result(scan);
+  const std::vector<Block>& slower = result.slower;
+  std::string out = coloured(trend::headline(scan, result), slower.empty() ? Direction::none : Direction::worse) + "\n";
   std::string reasons;
-  for (const std::string& sentence : trend::grounds(scan, slower)) reasons += (reasons.empty() ? "" : " ") + sentence;
+  for (const std::string& sentence : trend::grounds(scan, result)) reasons += (reasons.empty() ? "" : " ") + sentence;
   for (const std::string& line : wrapped(reasons, screen.room)) out += line + "\n";
   std::vector<Block> all = slower;
-  all.insert(all.end(), faster.begin(), faster.end());
-  all.insert(all.end(), changed.begin(), changed.end());
+  for (const std::vector<Block>* more : {&result.accepted, &result.faster, &result.changed})
+    all.insert(all.end(), more->begin(), more->end());
   out += BlockLayout(scan, screen, all).text(all);
   for (const Block& block : slower) {
     const std::string step = next_step(block, screen.commits.project);

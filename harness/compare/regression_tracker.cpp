@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/runs/decisions.h"
 #include "harness/runs/gate_findings.h"
 #include "harness/stats/summary.h"
 #include "harness/store/liveness.h"
@@ -14,9 +15,6 @@
 
 namespace harness {
 namespace {
-
-constexpr const char* bisect_event_author = "bisect";  // marks the events that a bisection recorded
-constexpr std::size_t min_commit_hash_length = 40;
 
 // Two branches may have one base, and the gate of one says nothing about the other.
 std::vector<Regression> regressions_of_change(Store& store, const Session& gate) {
@@ -59,17 +57,6 @@ double level_before(Store& store, History& history, const Regression& regression
   return stats::median(levels);
 }
 
-std::string cause_of(Store& store, std::int64_t regression) {
-  std::string cause;
-  for (const RegressionEvent& event : store.history().events(regression)) {
-    const bool is_commit =
-        event.note.size() >= min_commit_hash_length &&
-        event.note.find_first_not_of("0123456789abcdef") == std::string::npos;  // old notes have other text
-    if (event.who == bisect_event_author && is_commit) cause = event.note;
-  }
-  return cause;
-}
-
 std::vector<std::int64_t> record_cause(Store& store, const Series& series, const LineCommit& culprit,
                                        std::int64_t session, const std::string& project) {
   std::set<std::int64_t> series_ids;  // this series on every kind of machine
@@ -80,7 +67,8 @@ std::vector<std::int64_t> record_cause(Store& store, const Series& series, const
   }
   std::vector<std::int64_t> updated;
   for (Regression r : store.history().regressions()) {
-    if (r.state == RegressionState::fixed || !series_ids.contains(r.series) || cause_of(store, r.id) == culprit.id)
+    if (r.state == RegressionState::fixed || !series_ids.contains(r.series) ||
+        bisected_commit(store.history().events(r.id)) == culprit.id)
       continue;
     if (!is_between(project, r.commit_before, culprit.id, r.commit_after)) continue;
     r.note +=

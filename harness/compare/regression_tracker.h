@@ -13,8 +13,6 @@ namespace harness {
 // Throws Error(usage) if there is no such regression.
 Regression regression_of(Store& store, std::int64_t id);
 
-// Returns the full hash of the commit that bisect found, or "". The hash is the entire note of the bisect event.
-std::string cause_of(Store& store, std::int64_t regression);
 // Records `culprit` in each unfixed regression of the series whose commit range contains that commit. Returns the IDs
 // of those regressions.
 std::vector<std::int64_t> record_cause(Store& store, const Series& series, const LineCommit& culprit,

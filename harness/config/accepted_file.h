@@ -6,10 +6,9 @@
 #include <vector>
 
 #include "harness/config/policy.h"
+#include "harness/support/accepted_folder.h"
 
 namespace harness {
-
-inline constexpr const char* accepted_folder = "baselines/accepted";
 
 // Advice has this in place of a reason.
 inline constexpr const char* placeholder_reason = "WHY";

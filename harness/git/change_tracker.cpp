@@ -93,7 +93,10 @@ std::optional<Landing> ChangeTracker::landing_of(const JudgedChange& change) {
       if (after >= *start + length) ranges.push_back({after - length, after});
     }
     for (const LineRange& range : ranges) {
-      if (patch_id(folder_, id_at(range.before), id_at(range.after)) == patch.id) return Landing{range};
+      const std::string &before = id_at(range.before), &after = id_at(range.after);
+      if (patch_id(folder_, before, after) == patch.id ||
+          patch_id_without_acceptances(folder_, before, after) == patch.id)
+        return Landing{range};
     }
   }
   return std::nullopt;

@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "harness/git/git.h"
+#include "harness/support/accepted_folder.h"
 #include "harness/support/hash_text.h"
 
 namespace harness {
@@ -53,9 +54,10 @@ std::vector<CommitPatch> hash_patches(const std::string& text) {
   return patches;
 }
 
-std::string whole_diff(const std::string& folder, const std::string& before, const std::string& after) {
+std::string whole_diff(const std::string& folder, const std::string& before, const std::string& after,
+                       const std::string& pathspecs = "") {
   if (!is_hash(before) || !is_hash(after)) return "";
-  return diff_output(folder, "diff", fmt::format("-U1 --full-index {} {} --", before, after));
+  return diff_output(folder, "diff", fmt::format("-U1 --full-index {} {} -- {}", before, after, pathspecs));
 }
 
 std::string pathspecs_of(const Patch& patch) {
@@ -64,11 +66,9 @@ std::string pathspecs_of(const Patch& patch) {
   return pathspecs;
 }
 
-}  // namespace
-
 // One line of context is enough to notice a line that moved. Git only merges changes that leave this line alone.
-std::string patch_id(const std::string& folder, const std::string& before, const std::string& after) {
-  std::istringstream lines(whole_diff(folder, before, after));
+std::string id_of_diff(const std::string& diff) {
+  std::istringstream lines(diff);
   std::string kept, blobs;
   for (std::string line; std::getline(lines, line);) {
     if (line.starts_with("index ")) {
@@ -78,6 +78,17 @@ std::string patch_id(const std::string& folder, const std::string& before, const
     }
   }
   return kept.empty() ? "" : hash_text(kept);
+}
+
+}  // namespace
+
+std::string patch_id(const std::string& folder, const std::string& before, const std::string& after) {
+  return id_of_diff(whole_diff(folder, before, after));
+}
+
+std::string patch_id_without_acceptances(const std::string& folder, const std::string& before,
+                                         const std::string& after) {
+  return id_of_diff(whole_diff(folder, before, after, fmt::format(":/ ':(top,exclude,glob)**/{}/*'", accepted_folder)));
 }
 
 Patch patch_between(const std::string& folder, const std::string& before, const std::string& after) {

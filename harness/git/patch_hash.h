@@ -23,6 +23,9 @@ Patch patch_between(const std::string& folder, const std::string& before, const 
 
 // Returns a hash of the whole diff, with the order and the neighbours of its lines, but without their numbers.
 std::string patch_id(const std::string& folder, const std::string& before, const std::string& after);
+// The same, but without the files that accept slowdowns, which no benchmark reads.
+std::string patch_id_without_acceptances(const std::string& folder, const std::string& before,
+                                         const std::string& after);
 
 // Returns the additive hash of each file that differs, or with `is_inverse` its negative.
 std::set<std::uint64_t> file_hashes(const std::string& folder, const std::string& before, const std::string& after,

@@ -91,6 +91,9 @@ struct Regression {
   double change = 0;
   std::string owner, note;
   Word<ChangeKind> kind = {};  // step or drift: why `trend` opened it, from its first event
+  // Not stored, because they follow from the branch and the events:
+  std::string reason = {};   // why it's accepted, if it is
+  std::string culprit = {};  // the commit that `bisect` found, or ""
 };
 
 struct RegressionEvent {

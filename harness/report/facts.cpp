@@ -138,7 +138,7 @@ bool add_targets_headline(json& page) {
 }
 
 void add_history_headline(const ReportData& report, json& page) {
-  const std::vector<trend::Block> slower = trend::slower(report.trends);
+  const trend::HistoryResult result = trend::history_result(report.trends);
   std::set<std::string> names;
   std::size_t longest = 0;
   for (const SeriesHistory& h : report.trends.histories) {
@@ -150,7 +150,7 @@ void add_history_headline(const ReportData& report, json& page) {
   page["kicker"].push_back(number_of(names.size(), "benchmark"));
   page["kicker"].push_back(TimeAxis(report).extent());
   const bool has_targets = add_targets_headline(page);
-  if (longest < trend::fewest_points && slower.empty()) {
+  if (longest < trend::fewest_points && result.slower.empty() && result.accepted.empty()) {
     if (!has_targets)
       append_headline(page, fmt::format("{} in {}", number_of(names.size(), "benchmark"), number_of(longest, "run")));
     add_supporting_sentence(page,
@@ -159,8 +159,8 @@ void add_history_headline(const ReportData& report, json& page) {
     return;
   }
   if (has_targets) append_headline(page, ". ");
-  append_headline(page, trend::headline(report.trends, slower), slower.empty() ? "" : worse);
-  for (const std::string& sentence : trend::grounds(report.trends, slower)) add_supporting_sentence(page, sentence);
+  append_headline(page, trend::headline(report.trends, result), result.slower.empty() ? "" : worse);
+  for (const std::string& sentence : trend::grounds(report.trends, result)) add_supporting_sentence(page, sentence);
 }
 
 // Names the benchmarks that failed in the newest run. Their targets alone would only say "not measured yet".

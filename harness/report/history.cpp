@@ -10,8 +10,6 @@
 #include <set>
 #include <vector>
 
-#include "harness/compare/regression_tracker.h"
-#include "harness/config/policy.h"
 #include "harness/model/figure.h"
 #include "harness/model/platforms.h"
 #include "harness/model/shown_series.h"
@@ -115,23 +113,6 @@ json suspects_of(const trend::BlockName& name, const Block& block, const ReportD
           {"range", json::array({short_commit(block.commit_before), short_commit(block.commit_after)})}};
 }
 
-// Returns the positions of the points that only repeat the level of an earlier one with the same code.
-json carried_points(const SeriesHistory& h, const ReportData& report, const TimeAxis& axis) {
-  json carried = json::array();
-  if (std::set(h.values.begin(), h.values.end()).size() == h.values.size() ||
-      !report.history->is_backfill(h.points.back().session))
-    return carried;
-  const std::vector<std::string> codes = code_hashes_of(*report.history, h);
-  std::set<std::pair<std::string, double>> seen;
-  for (std::size_t i = 0; i < codes.size(); ++i) {
-    // A ratio is only repeated exactly if a trial has shown that the benchmark doesn't run the changed code.
-    const bool is_ratio = h.anchored && h.anchored->points[i] && !h.anchored->points[i]->is_unlinked;
-    if (!codes[i].empty() && !seen.emplace(is_ratio ? "" : codes[i], h.values[i]).second)
-      carried.push_back(axis.position(h.points[i].session).value_or(0));
-  }
-  return carried;
-}
-
 json change_of(const ChangePoint& c, const SeriesHistory& h, const TimeAxis& axis, const FixedPoint& encoder) {
   const Series& series = h.stored.series;
   const bool is_variance_change = c.kind == ChangeKind::variance,
@@ -198,12 +179,19 @@ json chart_of(std::vector<const SeriesHistory*> histories, const ReportData& rep
   const Series& series = newest.stored.series;
   const FixedPoint encoder(all_medians, shown_unit(series));
   const std::vector<double> values = medians_of(newest);
+  const auto& [tolerance, newest_limit, is_repeated] = report.trends.series.at(newest.stored.id);
+  std::vector<double> measured;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    if (!is_repeated[i] || series.exact) measured.push_back(values[i]);
+  }
   json out = {{"better", direction_of(series) ? json(series.better) : json("")},
               {"value", value_text(values.back(), shown_unit(series))},
               {"platform", visible(series.lane)},
               {"metric", visible(shown_metric(series))},
               {"primary", series.primary},
-              {"noise", noise_of(values, series)},
+              {"noise", noise_of(measured, series)},
+              {"limit", rounded(has_relative_changes(series, values) ? 100 * tolerance
+                                                                     : displayed_difference(newest_limit, series))},
               {"lines", json::array()},
               {"changes", json::array()}};
   encoder.describe(out);
@@ -218,8 +206,11 @@ json chart_of(std::vector<const SeriesHistory*> histories, const ReportData& rep
   const ChangePoint* last_lasting_change = nullptr;
   for (const SeriesHistory* h : histories) {
     out["lines"].push_back(line_of(*h, axis, encoder));
-    if (json carried = carried_points(*h, report, axis); !carried.empty())
-      out["lines"].back()["carried"] = std::move(carried);
+    const trend::ScannedSeries& scanned = report.trends.series.at(h->stored.id);
+    for (std::size_t i = 0; i < h->points.size(); ++i) {
+      if (scanned.is_repeated[i])
+        out["lines"].back()["carried"].push_back(axis.position(h->points[i].session).value_or(0));
+    }
     if (h->anchored) add_anchored_facts(*h, axis, encoder, out);
     // A scan lists the changes of each series together.
     const auto is_own = [&](const ChangePoint& c) { return c.series == h->stored.id; };
@@ -232,8 +223,8 @@ json chart_of(std::vector<const SeriesHistory*> histories, const ReportData& rep
       if (c.kind != ChangeKind::step && c.kind != ChangeKind::drift) continue;
       if (h == &newest) last_lasting_change = &c;
       const double limit =
-          stats::tolerance_on_scale(Policy().tolerance, series.kind, std::max(std::abs(c.before), std::abs(c.after)));
-      shown["counts"] = std::abs(c.change) >= limit && direction_of(series);
+          stats::tolerance_on_scale(scanned.tolerance, series.kind, std::max(std::abs(c.before), std::abs(c.after)));
+      shown["counts"] = trend::counts(c, *h, report.trends) && direction_of(series);
       if (shown["counts"] && c.kind == ChangeKind::step && report.history->is_backfill(c.session)) {
         const Block block{false, 0, c.commit_before, c.commit_after, {{.history = h}}};
         json& known = suspects_by_range[c.commit_before + c.commit_after];
@@ -246,7 +237,6 @@ json chart_of(std::vector<const SeriesHistory*> histories, const ReportData& rep
   }
   std::stable_sort(out["changes"].begin(), out["changes"].end(),
                    [](const json& a, const json& b) { return a["at"] < b["at"]; });
-  const double tolerance = Policy().tolerance;
   const bool has_level = last_lasting_change != nullptr && last_lasting_change->reference.empty();
   const double level = has_level ? last_lasting_change->before
                                  : stats::median(std::span(values).last(std::min<std::size_t>(10, values.size())));
@@ -294,7 +284,7 @@ json steps_of(const Block& block, const trend::BlockName& name, const CurrentCha
     steps.push_back(pair("Measure both side by side", "swarmperf ab " + version_options + " " +
                                                           command_line({"--filter", "is:" + series.benchmark})));
   }
-  if (current.regression != 0)
+  if (current.regression != 0 && !block.is_accepted)
     steps.push_back(
         pair("If intended", fmt::format("swarmperf regressions accept {} --note 'WHY'", current.regression)));
   return steps;
@@ -339,6 +329,7 @@ class BenchmarkCharts {
     if (benchmark["change"] != "") return;
     benchmark["change"] = change_size_text(current, current.size);
     benchmark["tone"] = tone;
+    benchmark["is_accepted"] = block.is_accepted;
     benchmark["since"] = trend::day_text(block.since_ns);
     benchmark["steps"] = steps;
     benchmark["cause"] = cause_of_step(current, report_);
@@ -372,20 +363,6 @@ class BenchmarkCharts {
   std::map<std::string, json> benchmarks_;
 };
 
-trend::BlockName name_of(const Block& block, const ReportData& report) {
-  trend::BlockName name = trend::name_of(block, report.commits);
-  for (const CurrentChange& current : block.entries) {
-    const std::string cause =
-        current.regression == 0 || block.is_drift ? "" : cause_of(*report.store, current.regression);
-    if (cause.empty()) continue;  // only known if `bisect` has found it
-    const auto known = report.commits.names.find(cause);
-    name.commit = known == report.commits.names.end() ? CommitName{cause, "", ""} : known->second;
-    name.title = name.commit.subject.empty() ? "Commit " + short_commit(cause) : name.commit.subject;
-    break;
-  }
-  return name;
-}
-
 // Returns a text such as "changed function: spelling" for the commit that caused the change, or "".
 std::string edited_functions_text(const Block& block, const trend::BlockName& name, const ReportData& report) {
   if (block.is_drift || name.commit.id.empty()) return "";
@@ -399,8 +376,7 @@ void add_history(const ReportData& report, json& page) {
   if (!report.has_history()) return;
   const TimeAxis axis(report);
   BenchmarkCharts charts(report, axis);
-  const std::vector<Block> slower = trend::slower(report.trends), faster = trend::faster(report.trends),
-                           changed = trend::changed(report.trends);
+  const trend::HistoryResult result = trend::history_result(report.trends);
   struct Section {
     const char* key;
     const Block* block;
@@ -408,14 +384,20 @@ void add_history(const ReportData& report, json& page) {
     std::vector<json> steps;
   };
   std::vector<Section> sections;
-  for (const auto& [key, blocks, tone] :
-       {std::tuple{"slower", &slower, worse}, {"faster", &faster, better}, {"changed", &changed, ""}}) {
+  for (const auto& [key, blocks, tone] : {std::tuple{"slower", &result.slower, worse},
+                                          {"accepted", &result.accepted, worse},
+                                          {"faster", &result.faster, better},
+                                          {"changed", &result.changed, ""}}) {
     for (const Block& block : std::span(*blocks).first(std::min(max_blocks, blocks->size()))) {
-      Section& section = sections.emplace_back(Section{key, &block, name_of(block, report), {}});
+      Section& section = sections.emplace_back(Section{key, &block, trend::name_of(block, report.commits), {}});
       for (const CurrentChange& current : block.entries) {
         section.steps.push_back(steps_of(block, section.name, current));
         charts.record_change(current, block, tone, section.steps.back());
       }
+    }
+    // A block without a card still counts in the list of all benchmarks.
+    for (const Block& block : *blocks) {
+      for (const CurrentChange& current : block.entries) charts.record_change(current, block, tone, json::array());
     }
   }
   std::map<std::string, std::size_t> positions;
@@ -454,6 +436,7 @@ void add_history(const ReportData& report, json& page) {
          {"day", trend::day_text(block.since_ns)},
          {"age", trend::age_text(report.now_ns - block.since_ns)},
          {"owner", visible(owner)},
+         {"acceptance", block.is_accepted ? visible(trend::acceptance_text(block)) : ""},
          {"edited", std::size_t(&section - sections.data()) < max_searched_blocks
                         ? visible(edited_functions_text(block, section.name, report))
                         : ""},

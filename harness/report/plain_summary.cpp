@@ -28,12 +28,14 @@ std::string change_origin_text(const json& block) {
   for (const char* key : {"author", "day"}) {
     if (block[key] != "") text += ", " + block[key].get<std::string>();
   }
+  if (block["acceptance"] != "") text += "; " + block["acceptance"].get<std::string>();
   return text;
 }
 
 PlainTable plain_history_table(const json& page) {
   PlainTable table{{"Benchmark", "Change", "Before → after", "Since"}, {}};
-  for (const auto& [key, tone] : {std::pair{"slower", "worse"}, {"faster", "better"}, {"changed", ""}}) {
+  for (const auto& [key, tone] :
+       {std::pair{"slower", "worse"}, {"accepted", "worse"}, {"faster", "better"}, {"changed", ""}}) {
     for (const json& block : page.value(key, json::array())) {
       for (const json& entry : block["entries"])
         table.rows.push_back({tone,

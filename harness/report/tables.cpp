@@ -71,7 +71,7 @@ void add_earlier(const ReportData& report, json& page) {
   // A backfill's commits were compared in pairs, which its plain runs could only contradict.
   if (report.is_comparison() || report.history->is_backfill(report.measured.session.id)) return;
   // Below a headline about an older slowdown, "nothing changed" would read like its opposite.
-  const bool reports_slowdown = report.has_history() && !trend::slower(report.trends).empty();
+  const bool reports_slowdown = report.has_history() && !trend::history_result(report.trends).slower.empty();
   Table table{.id = "earlier",
               .title = "Since the run before",
               .columns = {{"Benchmark", "name"}, {"Change", "number"}, {"Before → now", "ends"}, {"Platform", "text"}}};

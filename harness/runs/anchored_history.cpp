@@ -277,6 +277,17 @@ std::vector<std::string> code_hashes_of(History& history, const SeriesHistory& h
   return codes;
 }
 
+std::vector<bool> repeated_points(const SeriesHistory& h, std::span<const std::string> codes) {
+  std::set<std::pair<std::string, double>> seen;
+  std::vector<bool> is_repeated;
+  for (std::size_t i = 0; i < codes.size(); ++i) {
+    // A ratio is also repeated for other code, if a trial has shown that the benchmark doesn't run the difference.
+    const bool is_ratio = h.anchored && h.anchored->points[i] && !h.anchored->points[i]->is_unlinked;
+    is_repeated.push_back(!codes[i].empty() && !seen.emplace(is_ratio ? "" : codes[i], h.values[i]).second);
+  }
+  return is_repeated;
+}
+
 const ConfirmedStep* confirmed_step_at(const SeriesHistory& history, std::int64_t session) {
   if (!history.anchored) return nullptr;
   for (const ConfirmedStep& step : history.anchored->steps) {

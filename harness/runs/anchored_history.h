@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -42,6 +43,9 @@ std::vector<SeriesHistory> join_by_anchors(std::vector<SeriesHistory> histories,
 
 // Returns the hash of the benchmark's code at each point, or "" if the hash is unknown.
 std::vector<std::string> code_hashes_of(History& history, const SeriesHistory& h);
+
+// Returns whether each point of a backfill only repeats what was measured at an earlier one. `codes` are its hashes.
+std::vector<bool> repeated_points(const SeriesHistory& h, std::span<const std::string> codes);
 
 // Returns the confirmed step at this session of the history, or null.
 const ConfirmedStep* confirmed_step_at(const SeriesHistory& history, std::int64_t session);

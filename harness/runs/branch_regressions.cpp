@@ -125,6 +125,7 @@ std::vector<Regression> BranchHistory::regressions_of(const GateFinding& finding
     entry.series = series_in(finding.slowdown.series, 0);
     entry.session = finding.gates[0];
     entry.state = finding.state;
+    entry.reason = finding.slowdown.verdict.accepted.reason;
     entry.commit_before = line_.commits()[finding.range.before].id;
     entry.commit_after = line_.commits()[finding.range.after].id;
     entry.change = finding.slowdown.verdict.change.value_or(std::numeric_limits<double>::infinity());

@@ -19,4 +19,18 @@ inline std::optional<RegressionEvent> last_decision(std::span<const RegressionEv
   return std::nullopt;
 }
 
+inline constexpr const char* bisect_event_author = "bisect";
+
+// Returns the commit that `bisect` found, or "". Its hash is the whole note of the event; older notes have other text.
+inline std::string bisected_commit(std::span<const RegressionEvent> events) {
+  constexpr std::size_t min_hash_length = 40;
+  std::string commit;
+  for (const RegressionEvent& event : events) {
+    const bool is_hash =
+        event.note.size() >= min_hash_length && event.note.find_first_not_of("0123456789abcdef") == std::string::npos;
+    if (event.who == bisect_event_author && is_hash) commit = event.note;
+  }
+  return commit;
+}
+
 }  // namespace harness

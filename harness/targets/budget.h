@@ -89,6 +89,8 @@ struct Sources {
   // Returns the values that were measured as halves of pairs. Without it, the halves of a ratio count as independent.
   std::function<ValuesByRound(const harness::Series&, std::int64_t session)> pairs = {};
   std::vector<harness::FailedLaunch> skipped = {};  // by their suites, in the newest run
+  // Returns by which fraction a series has differed from run to run, if enough runs show that.
+  std::function<std::optional<double>(const harness::Series&)> run_noise = {};
 };
 
 harness::BudgetResult evaluate(const Budget& budget, const Sources& sources);

@@ -78,7 +78,20 @@ bool is_known_exactly(const Point& point, const Series& series) {
   return series.exact && std::ranges::adjacent_find(point.launches, std::not_equal_to()) == point.launches.end();
 }
 
-Measured direct(const Point& point, const Series& series) {
+// A single value, as in an imported history, has no interval of its own. The runs before it show how far off it may be.
+void add_run_noise(Measured& m, std::initializer_list<const Series*> parts, const Sources& sources) {
+  if (m.lo || !sources.run_noise) return;
+  double noise = 0;
+  for (const Series* series : parts) {
+    const std::optional<double> own = sources.run_noise(*series);
+    if (!own) return;
+    noise = std::hypot(noise, *own);
+  }
+  m.lo = m.value - noise * std::abs(m.value);
+  m.hi = m.value + noise * std::abs(m.value);
+}
+
+Measured direct(const Point& point, const Series& series, const Sources& sources) {
   Measured m;
   m.value = stats::median(point.launches);
   if (is_known_exactly(point, series)) {
@@ -89,6 +102,7 @@ Measured direct(const Point& point, const Series& series) {
     m.lo = interval->lo;
     m.hi = interval->hi;
   }
+  add_run_noise(m, {&series}, sources);
   return m;
 }
 
@@ -148,6 +162,7 @@ std::optional<Ratio> ratio_of(const Newest& ours, const Newest& theirs, const So
     std::optional<Measured> unpaired = ratio(ours.point, theirs.point, more_is_better);
     if (!unpaired) return std::nullopt;
     if (is_exact) unpaired->lo = unpaired->hi = unpaired->value;
+    add_run_noise(*unpaired, {&ours.series, &theirs.series}, sources);
     return Ratio{*unpaired, std::min(ours.point.launches.size(), theirs.point.launches.size())};
   }
   for (double& log : logs) log = more_is_better ? -log : log;
@@ -360,7 +375,7 @@ enum class Margin { none, for_stopping };
 std::optional<Measured> measure(const Budget& b, const StoredSeries& s, const Point& ours, const Sources& sources,
                                 Incomparable& left, Margin margin) {
   const bool more_is_better = harness::with_direction(s.series).better == harness::Better::more;
-  std::optional<Measured> m = direct(ours, s.series);
+  std::optional<Measured> m = direct(ours, s.series, sources);
   std::size_t launches = ours.launches.size();
   const double slowed = slowed_by_others(sources, s.series, ours, *m);
   if (m->lo) *(more_is_better ? m->hi : m->lo) *= more_is_better ? slowed : 1 / slowed;

@@ -4,12 +4,14 @@
 #include <xxhash.h>
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 #include <nlohmann/json.hpp>
 
 #include "harness/config/config.h"
 #include "harness/runs/branch_history.h"
 #include "harness/stats/binomial.h"
+#include "harness/stats/summary.h"
 #include "harness/store/liveness.h"
 #include "harness/support/error.h"
 #include "harness/support/input_limits.h"
@@ -67,6 +69,17 @@ std::optional<budget::Measured> open_regressions(Store& store, const std::string
   m.note = fmt::format("{} series judged, the last by {}", looked_at.size(), judged.back().by);
   m.origins = {{judged.back().session, judged.back().commit}};
   return m;
+}
+
+// Returns the difference between neighbouring runs that nine in ten stay within. A rare step doesn't affect that.
+std::optional<double> noise_between_runs(std::span<const Point> points) {
+  constexpr std::size_t min_differences = 5, max_differences = 30;
+  std::vector<double> differences;
+  for (std::size_t i = points.size(); i > 1 && differences.size() < max_differences; --i) {
+    const double change = stats::median(points[i - 1].launches) / stats::median(points[i - 2].launches) - 1;
+    if (std::isfinite(change)) differences.push_back(std::abs(change));
+  }
+  return differences.size() < min_differences ? std::nullopt : std::optional(stats::quantile(differences, 0.9));
 }
 
 Targets parsed(const std::string& text, const std::string& shown_as) {
@@ -134,6 +147,10 @@ Scorecard scorecard(const Targets& targets, Store& store, const std::string& mac
     }
   }
   sources.newest = [&](std::int64_t id) { return store.history().newest(id); };
+  sources.run_noise = [&](const Series& series) -> std::optional<double> {
+    const auto stored = std::ranges::find(sources.series, series, &StoredSeries::series);
+    return stored == sources.series.end() ? std::nullopt : noise_between_runs(store.history().points(stored->id));
+  };
   std::map<std::int64_t, SessionValues> by_session;
   const auto values_of = [&](std::int64_t session) -> const SessionValues& {
     const auto [found, is_new] = by_session.try_emplace(session);

@@ -205,6 +205,7 @@ void apply_acceptances(ScanResult& scan, BranchHistory& history, const std::stri
     const std::string reason = files.use(*slowdown);
     Regression* const r = slowdown->regression;
     if (r == nullptr || scan.decided.contains(r->id) || !range_on(line, r->commit_before, r->commit_after)) continue;
+    if (!reason.empty()) r->reason = reason;
     const std::string note = reason.empty() ? "" : "accepted: " + reason;
     if (!note.empty() || was_accepted_by_scan(*slowdown, history)) set_acceptance(*r, note, scan.turns);
   }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <limits>
+#include <set>
 
 #include "harness/stats/small_sample_intervals.h"
 #include "harness/stats/summary.h"
@@ -61,6 +63,38 @@ std::size_t first_recent_ratio(const AnchoredLine& line) {
   return begin;
 }
 
+// A point that wasn't measured has exactly the level of an earlier one.
+std::vector<bool> repeated_values(std::span<const double> values) {
+  std::set<double> seen;
+  std::vector<bool> is_repeated;
+  for (const double value : values) is_repeated.push_back(!seen.insert(value).second);
+  return is_repeated;
+}
+
+// Returns the smallest change from the previous point that the intervals of both can tell from no change.
+double smallest_visible_change(const AnchoredLine& line, std::size_t position) {
+  const auto error_at = [&](std::size_t i) {
+    return line.points[i] ? std::max(line.points[i]->below, line.points[i]->above) : 0;
+  };
+  return std::max(std::hypot(error_at(position - 1), error_at(position)), 2 * noise_between_builds);
+}
+
+// Adds the large jumps that later points can't confirm, because they only repeat a level. A revert is such a jump, and
+// so is a step whose confirmation ran out of time.
+std::vector<harness::ConfirmedStep> with_clear_jumps(std::span<const double> values, const AnchoredLine& line,
+                                                     const std::vector<bool>& is_repeated) {
+  constexpr double min_proven_change = 0.03;
+  std::vector<harness::ConfirmedStep> steps = line.steps;
+  for (std::size_t i = 1; i < values.size(); ++i) {
+    const double change = std::log(values[i] / values[i - 1]);
+    const bool is_kept = is_repeated[i] || (i + 1 < values.size() && values[i + 1] == values[i]);
+    const bool is_confirmed = std::ranges::count(line.steps, i, &harness::ConfirmedStep::position) > 0;
+    if (is_kept && !is_confirmed && std::abs(change) >= smallest_visible_change(line, i) + min_proven_change)
+      steps.push_back({i, change});
+  }
+  return steps;
+}
+
 }  // namespace
 
 std::optional<double> anchored_noise(const AnchoredLine& line) {
@@ -74,18 +108,24 @@ std::optional<double> anchored_noise(const AnchoredLine& line) {
 }
 
 std::vector<Change> find_anchored_changes(std::span<const double> values, const AnchoredLine& line) {
+  const std::vector<bool> is_repeated = repeated_values(values);
+  const std::vector<harness::ConfirmedStep> steps = with_clear_jumps(values, line, is_repeated);
   std::vector<double> without_steps(values.begin(), values.end());
   const auto steps_before = [&](std::size_t position) {
     double sum = 0;
-    for (const harness::ConfirmedStep& step : line.steps) sum += step.position <= position ? step.change : 0;
+    for (const harness::ConfirmedStep& step : steps) sum += step.position <= position ? step.change : 0;
     return std::exp(sum);
   };
   for (std::size_t i = 0; i < values.size(); ++i) without_steps[i] /= steps_before(i);
   const std::optional<double> noise = anchored_noise(line);
-  std::vector<Change> changes = find_changes(without_steps, noise);
+  std::vector<double> measured = without_steps;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    if (is_repeated[i]) measured[i] = std::numeric_limits<double>::quiet_NaN();
+  }
+  std::vector<Change> changes = find_changes(measured, noise);
   // A confirmed size is an estimate, too, and its error may look like a further step.
   std::erase_if(changes, [&](const Change& c) {
-    return c.kind == Class::step && std::ranges::any_of(line.steps, [&](const harness::ConfirmedStep& step) {
+    return c.kind == Class::step && std::ranges::any_of(steps, [&](const harness::ConfirmedStep& step) {
              return c.lo <= step.position && step.position <= c.hi;
            });
   });
@@ -113,7 +153,10 @@ std::vector<Change> find_anchored_changes(std::span<const double> values, const 
     c.after = c.before * std::exp(drawn);
     c.change = drawn;
   }
-  for (const auto& [position, change, session, findings] : line.steps) {
+  std::erase_if(changes, [&](const Change& c) {
+    return c.kind == Class::step && c.position > 0 && std::abs(c.change) < smallest_visible_change(line, c.position);
+  });
+  for (const auto& [position, change, session, findings] : steps) {
     const double before = values[position - 1];
     changes.push_back(
         {Class::step, position, position, position, values.size(), before, values[position], change, step_p});

@@ -61,6 +61,29 @@ TEST(AnchoredChanges, RepeatedValuesAreNoEvidenceOfADrift) {
   for (const Change& c : find_anchored_changes(values, line)) EXPECT_NE(c.kind, Class::drift);
 }
 
+// Each of 200 commits touches one of 50 benchmarks, and every 25th touches all. The others repeat their levels.
+TEST(AnchoredChanges, AreOnlyThePlantedOnesIfMostPointsAreRepeated) {
+  constexpr std::size_t histories = 20, benchmarks = 50, commits = 200, planted = 5;
+  std::mt19937_64 random(5);
+  std::normal_distribution<double> noise(0, point_error);
+  std::size_t false_steps = 0;
+  for (std::size_t series = 0; series < histories * benchmarks; ++series) {
+    auto [values, line] = ratio_history(commits, 0, random);
+    const std::size_t step = series % benchmarks < planted ? 10 + random() % (commits - 20) : commits;
+    for (std::size_t i = 1; i < commits; ++i) {
+      const bool is_measured = i == step || i % 25 == 0 || random() % benchmarks == 0;
+      values[i] = is_measured ? (i >= step ? 1.1 : 1) * std::exp(noise(random)) : values[i - 1];
+    }
+    if (step < commits && series % 2 == 0) line.steps.push_back({step, std::log(values[step] / values[step - 1])});
+    std::size_t found = 0;
+    for (const Change& c : find_anchored_changes(values, line)) {
+      if (c.kind == Class::step || c.kind == Class::drift) ++(c.position == step ? found : false_steps);
+    }
+    EXPECT_EQ(found, step < commits ? 1U : 0U) << series;
+  }
+  EXPECT_LE(false_steps, histories);
+}
+
 TEST(AnchoredChanges, AConfirmedStepIsReportedOnceHoweverFewPointsFollow) {
   std::mt19937_64 random(3);
   for (std::size_t points = 2; points < 20; ++points) {

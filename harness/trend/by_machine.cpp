@@ -99,8 +99,9 @@ std::vector<ResultsByMachine> by_machine(const ScanResult& scan, double toleranc
   for (const SeriesHistory& h : scan.histories)
     histories_by_key[machine_independent_key(h.stored.series)].push_back(&h);
   const ChangeMatcher matcher(scan);
-  std::vector<Block> blocks = slower(scan);
-  for (Block& block : faster(scan)) blocks.push_back(std::move(block));
+  HistoryResult result = history_result(scan);
+  std::vector<Block> blocks = std::move(result.slower);
+  for (Block& block : result.faster) blocks.push_back(std::move(block));
   std::vector<ResultsByMachine> rows;
   std::set<const ChangePoint*> reported;  // changes that already appear in a row
   for (const Block& block : blocks) {

@@ -6,7 +6,6 @@
 #include <map>
 #include <set>
 
-#include "harness/config/policy.h"
 #include "harness/model/figure.h"
 #include "harness/runs/across_machines.h"
 #include "harness/stats/contrast.h"
@@ -28,6 +27,13 @@ bool is_open(const Regression& r) {
   return r.state == harness::RegressionState::open || r.state == harness::RegressionState::reopened;
 }
 
+bool is_accepted(const Regression& r) { return r.state == harness::RegressionState::acknowledged; }
+
+double limit_at(const ChangePoint& change, const SeriesHistory& h, const ScanResult& scan) {
+  return stats::tolerance_on_scale(scan.series.at(h.stored.id).tolerance, h.stored.series.kind,
+                                   std::abs(change.before));
+}
+
 // An entry of a block, with the data that decides which block it belongs to.
 struct BlockCandidate {
   CurrentChange current = {};
@@ -35,6 +41,7 @@ struct BlockCandidate {
   std::int64_t session = 0;
   std::string before = {}, after = {};
   std::int64_t opened_ns = 0;
+  std::string culprit = {};
 };
 
 using ChangesBySeries = std::map<std::int64_t, std::vector<ChangePoint>>;
@@ -88,6 +95,7 @@ std::vector<Block> blocks_of(const ScanResult& scan, const std::vector<BlockCand
       for (const Point& p : candidate->current.history->points) {
         if (p.session == candidate->session) block.since_ns = std::min(block.since_ns, when_ns(p));
       }
+      if (block.culprit.empty() && !block.is_drift) block.culprit = candidate->culprit;
       block.entries.push_back(candidate->current);
       block.entries.back().session = candidate->session;
     }
@@ -131,12 +139,14 @@ std::optional<RemainingSlowdown> remaining_slowdown(const Regression& r, std::sp
   return RemainingSlowdown{&*found, recoveries_of(changes)[std::size_t(found - changes.begin())].remaining};
 }
 
-std::vector<Block> slower(const ScanResult& scan) {
+namespace {
+
+std::vector<Block> slowdowns(const ScanResult& scan, bool (*is_selected)(const Regression&)) {
   const ChangesBySeries changes = changes_of(scan);
   std::vector<BlockCandidate> candidates;
   for (const Regression& r : scan.regressions) {
     const SeriesHistory* h = history_of(scan, r.series);
-    if (h == nullptr || !is_open(r)) continue;
+    if (h == nullptr || !is_selected(r)) continue;
     BlockCandidate candidate;
     candidate.session = r.session;
     candidate.before = r.commit_before;
@@ -145,6 +155,8 @@ std::vector<Block> slower(const ScanResult& scan) {
     candidate.current.history = h;
     candidate.current.regression = r.id;
     candidate.current.owner = r.owner;
+    if (is_accepted(r)) candidate.current.reason = r.reason;
+    candidate.culprit = r.culprit;
     candidate.current.size = candidate.current.was = r.change;
     const auto series_changes = changes.find(r.series);
     if (const auto remaining =
@@ -164,9 +176,7 @@ std::vector<Block> slower(const ScanResult& scan) {
   return blocks_of(scan, candidates);
 }
 
-namespace {
-
-// Groups the last lasting change of each history into blocks, if `is_selected` accepts the changes up to it.
+// Groups the last change of each history that counts into blocks, if `is_selected` accepts the changes up to it.
 template <class Predicate>
 std::vector<Block> last_changes(const ScanResult& scan, Predicate&& is_selected) {
   const ChangesBySeries changes = changes_of(scan);
@@ -174,17 +184,14 @@ std::vector<Block> last_changes(const ScanResult& scan, Predicate&& is_selected)
   for (const SeriesHistory& h : scan.histories) {
     const auto series_changes = changes.find(h.stored.id);
     if (series_changes == changes.end()) continue;
-    const auto last = std::find_if(series_changes->second.rbegin(), series_changes->second.rend(), is_lasting);
-    if (last == series_changes->second.rend() ||
-        !is_selected(h, std::span(series_changes->second.begin(), last.base())))
-      continue;
-    BlockCandidate candidate;
-    candidate.change = &*last;
-    candidate.session = last->session;
-    candidate.before = last->commit_before;
-    candidate.after = last->commit_after;
-    candidate.current.history = &h;
-    candidate.current.size = candidate.current.was = last->change;
+    const std::vector<ChangePoint>& all = series_changes->second;
+    const auto last = std::find_if(all.rbegin(), all.rend(), [&](const ChangePoint& c) { return counts(c, h, scan); });
+    if (last == all.rend() || !is_selected(h, std::span(all.begin(), last.base()))) continue;
+    BlockCandidate candidate{{.history = &h, .size = last->change, .was = last->change},
+                             &*last,
+                             last->session,
+                             last->commit_before,
+                             last->commit_after};
     set_levels(candidate.current, *last);
     candidates.push_back(std::move(candidate));
   }
@@ -193,24 +200,29 @@ std::vector<Block> last_changes(const ScanResult& scan, Predicate&& is_selected)
 
 bool has_direction(const SeriesHistory& h) { return harness::direction_of(h.stored.series).has_value(); }
 
-}  // namespace
-
-std::vector<Block> faster(const ScanResult& scan) {
-  return last_changes(scan, [&](const SeriesHistory& h, std::span<const ChangePoint> changes) {
-    const ChangePoint& last = changes.back();
-    const bool still_slower = std::any_of(scan.regressions.begin(), scan.regressions.end(),
-                                          [&](const Regression& r) { return r.series == h.stored.id && is_open(r); });
-    // Neither a partial nor a full recovery counts, unless it goes well beyond the old level.
-    double lost = 0;
-    for (const Recovery& earlier : recoveries_of(changes.first(changes.size() - 1))) lost += earlier.remaining;
-    const double margin =
-        stats::tolerance_on_scale(harness::Policy().tolerance, h.stored.series.kind, std::abs(last.before));
-    return -last.change > lost + std::min(lost, margin) && has_direction(h) && !still_slower;
-  });
+bool is_faster(const ScanResult& scan, const SeriesHistory& h, std::span<const ChangePoint> changes) {
+  const bool is_still_slower = std::ranges::any_of(
+      scan.regressions, [&](const Regression& r) { return r.series == h.stored.id && (is_open(r) || is_accepted(r)); });
+  if (!has_direction(h) || is_still_slower || scan.far_off.contains(h.stored.series.benchmark)) return false;
+  // Neither a partial nor a full recovery counts, unless it goes well beyond the old level.
+  double lost = 0;
+  for (const Recovery& earlier : recoveries_of(changes.first(changes.size() - 1))) lost += earlier.remaining;
+  return -changes.back().change > lost + std::min(lost, limit_at(changes.back(), h, scan));
 }
 
-std::vector<Block> changed(const ScanResult& scan) {
-  return last_changes(scan, [](const SeriesHistory& h, std::span<const ChangePoint>) { return !has_direction(h); });
+}  // namespace
+
+bool counts(const ChangePoint& change, const SeriesHistory& h, const ScanResult& scan) {
+  return is_lasting(change) && std::abs(change.change) >= limit_at(change, h, scan);
+}
+
+HistoryResult history_result(const ScanResult& scan) {
+  using Changes = std::span<const ChangePoint>;
+  std::vector<Block> accepted = slowdowns(scan, is_accepted);
+  for (Block& block : accepted) block.is_accepted = true;
+  return {slowdowns(scan, is_open), std::move(accepted),
+          last_changes(scan, [&](const SeriesHistory& h, Changes changes) { return is_faster(scan, h, changes); }),
+          last_changes(scan, [](const SeriesHistory& h, Changes) { return !has_direction(h); })};
 }
 
 }  // namespace trend

@@ -30,6 +30,7 @@ struct CurrentChange {
   std::int64_t session = 0;                       // the first session that shows the change
   double size = 0, was = 0;                       // the current and the original size; positive is worse
   std::optional<double> before = {}, after = {};  // the levels, in the history's unit
+  std::string reason = {};                        // why it's accepted, if it is
 };
 
 // A group of changes that happened together, the largest first. A benchmark that changed on several kinds of machines
@@ -39,13 +40,23 @@ struct Block {
   std::int64_t since_ns = 0;                // when the first affected commit was made, or else measured
   std::string commit_before, commit_after;  // the culprit is in (before, after]; "" if unknown
   std::vector<CurrentChange> entries;
+  bool is_accepted = false;
+  std::string culprit = {};  // the commit that `bisect` found in that range, or ""
 };
 
-// These return the open slowdowns and the lasting speed-ups, the largest first and drifts last.
-std::vector<Block> slower(const ScanResult& scan);
-std::vector<Block> faster(const ScanResult& scan);
-// Returns the changes of counters whose better direction is unknown.
-std::vector<Block> changed(const ScanResult& scan);
+// Whether the change lasts, and reaches the tolerance of its history.
+bool counts(const harness::ChangePoint& change, const harness::SeriesHistory& history, const ScanResult& scan);
+
+// How a history stands today. The terminal, the JSON and the page all show this. Each list has the largest change first
+// and drifts last. A series that's in none of them is unchanged: nothing that lasts has reached its tolerance.
+struct HistoryResult {
+  std::vector<Block> slower = {};    // the open regressions
+  std::vector<Block> accepted = {};  // slowdowns, too, but the project has agreed to them
+  std::vector<Block> faster = {};
+  std::vector<Block> changed = {};  // counters whose better direction is unknown
+};
+// The result points into `scan`.
+HistoryResult history_result(const ScanResult& scan);
 
 // Returns the time by which a point is sorted in the history: its commit time, or else its measurement time.
 std::int64_t when_ns(const harness::Point& point);

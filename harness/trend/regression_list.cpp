@@ -62,6 +62,9 @@ class RegressionLister {
     for (Regression& r : stored) {
       if (r.id != 0)
         decisions_[r.id] = branch_ != nullptr ? branch_->decision_on(r.id) : last_decision(history_.events(r.id));
+      if (r.id != 0) r.culprit = bisected_commit(history_.events(r.id));
+      if (const auto& decision = decisions_[r.id]; decision && decision->state == RegressionState::acknowledged)
+        r.reason = decision->note;
       const std::optional<std::size_t> index = history_of(r);
       if (index) r.series = scan_.histories[*index].stored.id;
       (index ? by_history[*index] : scan_.other_regressions).push_back(std::move(r));
@@ -162,6 +165,8 @@ class RegressionLister {
   void absorb(Regression& kept, const Regression& other) {
     if (kept.owner.empty()) kept.owner = other.owner;
     if (kept.note.empty()) kept.note = other.note;
+    if (kept.reason.empty()) kept.reason = other.reason;
+    if (kept.culprit.empty()) kept.culprit = other.culprit;
     std::optional<RegressionEvent>& decision = decisions_[kept.id];
     const std::optional<RegressionEvent>& theirs = decisions_[other.id];
     if (theirs && (!decision || decision->at_ns < theirs->at_ns)) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <limits>
 #include <map>
 #include <set>
 #include <thread>
@@ -197,12 +198,20 @@ struct Analysis {
 };
 
 // Uses all cores, because searching for changes takes half of the time of a long history's scan.
-std::vector<Analysis> analyse(std::span<const SeriesHistory> histories) {
+std::vector<Analysis> analyse(std::span<const SeriesHistory> histories, const ScanResult& scan) {
   std::vector<Analysis> all(histories.size());
   const auto analyse_one = [&](std::size_t index, std::size_t /*core*/) {
     const SeriesHistory& h = histories[index];
     const std::optional<double> noise = h.anchored ? anchored_noise(*h.anchored) : known_noise(h);
-    return Analysis{noise, h.anchored ? find_anchored_changes(h.values, *h.anchored) : find_changes(h.values, noise)};
+    if (h.anchored) return Analysis{noise, find_anchored_changes(h.values, *h.anchored)};
+    // Copied times say nothing about the noise. Counts are taken anew, and really are equal.
+    const Series& series = h.stored.series;
+    const bool is_timed = series.mode == Mode::time && series.kind == MetricKind::time && !series.exact;
+    std::vector<double> measured = h.values;
+    for (std::size_t i = 0; is_timed && i < measured.size(); ++i) {
+      if (scan.series.at(h.stored.id).is_repeated[i]) measured[i] = std::numeric_limits<double>::quiet_NaN();
+    }
+    return Analysis{noise, find_changes(measured, noise)};
   };
   const std::size_t cores = std::min<std::size_t>(std::max(std::thread::hardware_concurrency(), 1U), all.size());
   parallel_for_each<Analysis>(
@@ -220,7 +229,15 @@ ScanResult scan_histories(const ScanRequest& request, History& history) {
   const std::int64_t now = now_ns();
   auto* const branch = dynamic_cast<BranchHistory*>(&history);
   std::vector<SeriesHistory> histories = histories_of(request, history, stored_regressions, out.findings);
-  std::vector<Analysis> analyses = analyse(histories);
+  std::vector<std::vector<std::string>> all_codes;
+  for (const SeriesHistory& h : histories) {
+    const std::vector<std::string>& codes = all_codes.emplace_back(code_hashes_of(history, h));
+    const bool is_backfill = branch != nullptr && branch->is_backfill(h.points.back().session);
+    const double tolerance = tolerance_for(h, request);
+    out.series[h.stored.id] = {tolerance, stats::tolerance_on_scale(tolerance, h.stored.series.kind, newest_level(h)),
+                               is_backfill ? repeated_points(h, codes) : std::vector<bool>(codes.size())};
+  }
+  std::vector<Analysis> analyses = analyse(histories, out);
   const bool has_metrics =
       std::ranges::any_of(histories, [](const SeriesHistory& h) { return has_confirmed_steps_only(h.stored.series); });
   const auto comparisons =
@@ -239,13 +256,13 @@ ScanResult scan_histories(const ScanRequest& request, History& history) {
     out.short_ones += is_short;
     // Pairs would have confirmed a large step among ratios, however noisy they are.
     const bool ends_with_ratio = h.anchored && h.anchored->points.back();
-    const std::vector<std::string> codes = code_hashes_of(history, h);
+    const std::vector<std::string>& codes = all_codes[index];
     const bool has_one_code = !codes[0].empty() && std::ranges::count(codes, codes[0]) == std::ssize(codes);
     const std::optional<std::int64_t> removal = branch == nullptr ? std::nullopt : branch->removal_of(s, h.points);
     const bool has_ended = removal || has_earlier_runs_only(h);
     if (has_direction && !has_ended && !ends_with_ratio && !has_one_code && !needs_pairs && !has_confirmed_step) {
-      if (ends_far_off(h.values, s.series.better == Better::more, found)) {
-        out.far_off.insert(s.series.benchmark);
+      if (const auto change = far_off_end(h.values, s.series.better == Better::more, found)) {
+        out.far_off.emplace(s.series.benchmark, *change);
       } else if (could_miss_large_change(h.values, noise, found)) {
         out.noisy.insert(s.series.benchmark);
       }
@@ -257,9 +274,8 @@ ScanResult scan_histories(const ScanRequest& request, History& history) {
     }
     // A counter of unknown direction has no regressions.
     facts.push_back({has_direction ? changes : std::vector<ChangePoint>(),
-                     has_direction ? values_on_change_scale(h) : std::vector<double>(),
-                     stats::tolerance_on_scale(tolerance_for(h, request), s.series.kind, newest_level(h)), is_short,
-                     has_confirmed_step, removal});
+                     has_direction ? values_on_change_scale(h) : std::vector<double>(), out.series.at(s.id).limit,
+                     is_short, has_confirmed_step, removal});
     for (ChangePoint& c : changes) {
       c.reference = h.reference;
       c.found_ns = now;

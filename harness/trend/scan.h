@@ -1,6 +1,7 @@
 // Scans the stored history of every series for changes, and works out how they affect the known regressions.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -32,6 +33,12 @@ struct ScanRequest {
 // Returns the request that a project's list of regressions comes from.
 ScanRequest project_request(const std::string& project);
 
+struct ScannedSeries {
+  double tolerance = 0;           // as a fraction
+  double limit = 0;               // the same, on the scale of its changes; a smaller change doesn't count
+  std::vector<bool> is_repeated;  // for each point
+};
+
 struct ScanResult {
   std::vector<harness::SeriesHistory> histories;
   std::vector<harness::ChangePoint> changes;
@@ -39,11 +46,13 @@ struct ScanResult {
   std::vector<harness::Regression> regressions;  // the regressions of `histories`, with `turns` applied
   std::int64_t newest = 0;                       // the session of the latest point in any history
   std::vector<harness::Finding> findings;
-  std::size_t short_ones = 0;          // the number of histories with too few points
-  std::set<std::string> noisy;         // benchmarks in which a slowdown by a third could go unnoticed
-  std::set<std::string> far_off = {};  // benchmarks whose newest runs are much worse, but too few for a step
+  std::size_t short_ones = 0;   // the number of histories with too few points
+  std::set<std::string> noisy;  // benchmarks in which a slowdown by a third could go unnoticed
+  // The benchmarks whose newest runs are much worse, but too few for a step, with their change as a fraction.
+  std::map<std::string, double> far_off = {};
   std::vector<harness::Regression> other_regressions = {};  // Their series weren't scanned, or have no history.
   std::set<std::int64_t> decided = {};                      // the regressions whose state a person has chosen
+  std::map<std::int64_t, ScannedSeries> series = {};        // by the ids of `histories`
 };
 
 // Returns both kinds of regressions, by their numbers. Those that haven't been stored have the number 0, and come last.

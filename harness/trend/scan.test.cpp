@@ -78,13 +78,13 @@ TEST_F(TrendScan, ARegressionStaysOpenUntilTheSlowdownEnds) {
   for (int i = 1; i <= 12; ++i) {
     import_time(200);
     const ScanResult latest = run_scan();
-    EXPECT_EQ(slower(latest).size(), i < 3 ? 0u : 1u) << i;
+    EXPECT_EQ(history_result(latest).slower.size(), i < 3 ? 0u : 1u) << i;
     for (const Turn& turn : latest.turns) EXPECT_EQ(turn.regression.state, "open") << i;
   }
   import_time(100);
-  EXPECT_EQ(slower(run_scan()).size(), 1u) << "one run may be odd";
+  EXPECT_EQ(history_result(run_scan()).slower.size(), 1u) << "one run may be odd";
   for (int i = 0; i < 9; ++i) import_time(100);
-  EXPECT_THAT(slower(run_scan()), IsEmpty());
+  EXPECT_THAT(history_result(run_scan()).slower, IsEmpty());
 }
 
 TEST_F(TrendScan, CounterDirectionIsInferredFromTheName) {
@@ -104,16 +104,18 @@ TEST_F(TrendScan, CounterDirectionIsInferredFromTheName) {
   for (int i = 0; i < 8; ++i) import_day(3);
   for (int i = 0; i < 8; ++i) import_day(9);
   ScanResult latest = run_scan(true);
-  EXPECT_THAT(names(slower(latest)), ElementsAre("BM_Parse [allocs_per_iter]", "BM_Parse [max_bytes_used]"));
-  EXPECT_THAT(names(faster(latest)), IsEmpty());
+  EXPECT_THAT(names(history_result(latest).slower),
+              ElementsAre("BM_Parse [allocs_per_iter]", "BM_Parse [max_bytes_used]"));
+  EXPECT_THAT(names(history_result(latest).faster), IsEmpty());
   EXPECT_THAT(names(changed(latest)), ElementsAre("BM_Parse [errors]"));
   for (int i = 0; i < 8; ++i) import_day(3);
   latest = run_scan(true);
-  EXPECT_THAT(names(slower(latest)), IsEmpty());
-  EXPECT_THAT(names(faster(latest)), IsEmpty()) << "a recovery isn't an improvement";
+  EXPECT_THAT(names(history_result(latest).slower), IsEmpty());
+  EXPECT_THAT(names(history_result(latest).faster), IsEmpty()) << "a recovery isn't an improvement";
   for (int i = 0; i < 8; ++i) import_day(1);
   latest = run_scan(true);
-  EXPECT_THAT(names(faster(latest)), ElementsAre("BM_Parse [allocs_per_iter]", "BM_Parse [max_bytes_used]"));
+  EXPECT_THAT(names(history_result(latest).faster),
+              ElementsAre("BM_Parse [allocs_per_iter]", "BM_Parse [max_bytes_used]"));
 }
 
 TEST_F(TrendScan, CountToleranceIsRelativeToTheCurrentLevel) {
@@ -125,7 +127,7 @@ TEST_F(TrendScan, CountToleranceIsRelativeToTheCurrentLevel) {
   for (const double level : {1000, 100, 140}) {
     for (int i = 0; i < 8; ++i) import({{Series{}, 1000, { 1e-7 }}, { allocations, 1000, { level } }});
   }
-  EXPECT_THAT(names(slower(run_scan(true))), ElementsAre("BM_Parse [allocs_per_iter]"));
+  EXPECT_THAT(names(history_result(run_scan(true)).slower), ElementsAre("BM_Parse [allocs_per_iter]"));
 }
 
 TEST_F(TrendScan, ClockRatesAndOneOffHostsShareAHistory) {
@@ -138,7 +140,7 @@ TEST_F(TrendScan, ClockRatesAndOneOffHostsShareAHistory) {
     for (int i = 0; i < 16; ++i) {
       import_time(i < 8 ? 100 : 130, machine(i));
       if (i < 11) continue;
-      EXPECT_EQ(slower(run_scan()).size(), 1u) << machine(i);
+      EXPECT_EQ(history_result(run_scan()).slower.size(), 1u) << machine(i);
     }
     const ScanResult latest = run_scan();
     ASSERT_EQ(latest.histories.size(), 1u);

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <vector>
 
+#include "harness/stats/summary.h"
 #include "harness/trend/alarm.h"
 #include "harness/trend/short_series.h"
 
@@ -14,27 +15,24 @@ constexpr std::size_t max_recent_runs = 3 * few_points;  // older runs only cost
 
 }  // namespace
 
-bool ends_far_off(std::span<const double> values, bool more_is_better, std::span<const Change> changes) {
-  constexpr std::size_t max_new_runs = 2, steady_runs = 5;
-  constexpr double min_share = 0.25, min_ranges = 3;
-  const auto is_new_step = [&](const Change& c) {
-    return c.kind == Class::step && c.hi + max_new_runs >= values.size();
-  };
-  if (std::ranges::any_of(changes, is_new_step)) return false;
+std::optional<double> far_off_end(std::span<const double> values, bool more_is_better,
+                                  std::span<const Change> changes) {
+  constexpr std::size_t max_new_runs = shortest_segment - 1, steady_runs = 5;
+  constexpr double min_share = 0.25;
   // Only the newest level says what's usual, even if the benchmark was once as slow as it is now.
   std::size_t level_begin = 0;
-  for (const Change& c : changes) {
-    if (c.kind == Class::step && c.hi + steady_runs + max_new_runs <= values.size()) level_begin = c.hi;
-  }
+  for (const Change& c : changes) level_begin = c.kind == Class::step ? c.hi : level_begin;
   values = values.subspan(level_begin);
   for (std::size_t count = 1; count <= max_new_runs && count + steady_runs <= values.size(); ++count) {
-    const auto earlier = values.first(values.size() - count);
-    const auto [low, high] = std::ranges::minmax(earlier.last(std::min(earlier.size(), 4 * steady_runs)));
-    const double gap =
-        more_is_better ? low - std::ranges::max(values.last(count)) : std::ranges::min(values.last(count)) - high;
-    if (low > 0 && gap > std::max(min_share * high, min_ranges * (high - low))) return true;
+    const auto earlier = values.first(values.size() - count), newest = values.last(count);
+    const auto usual = earlier.last(std::min(earlier.size(), 4 * steady_runs));
+    const auto [low, high] = std::ranges::minmax(usual);
+    const double gap = more_is_better ? low - std::ranges::max(newest) : std::ranges::min(newest) - high;
+    const double min_ranges = count < shortest_end ? 3 : 1;  // Several runs in a row are seldom outliers.
+    if (low > 0 && gap > std::max(min_share * high, min_ranges * (high - low)))
+      return stats::median(newest) / stats::median(usual) - 1;
   }
-  return false;
+  return std::nullopt;
 }
 
 // This works by injection: it makes the newest runs slower, then faster, and runs the detector on each result. Both

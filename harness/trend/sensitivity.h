@@ -13,7 +13,8 @@ namespace trend {
 bool could_miss_large_change(std::span<const double> values, std::optional<double> noise,
                              std::span<const Change> changes);
 
-// Whether the last one or two runs are much worse than the steady ones before, and no step says so yet.
-bool ends_far_off(std::span<const double> values, bool more_is_better, std::span<const Change> changes);
+// If the last few runs are much worse than the steady ones before, and no step says so yet, this returns by which
+// fraction their values differ.
+std::optional<double> far_off_end(std::span<const double> values, bool more_is_better, std::span<const Change> changes);
 
 }  // namespace trend

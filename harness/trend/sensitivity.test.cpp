@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cmath>
 #include <random>
 
@@ -42,6 +43,34 @@ TEST(NoisyHistory, ADetectedChangeIsNotHidden) {
   ASSERT_FALSE(find_changes(values).empty());
   EXPECT_FALSE(could_hide_a_change(values));
   EXPECT_FALSE(could_hide_a_change(std::vector<double>(12, 5.0))) << "sizes never differ";
+}
+
+TEST(RecentStep, IsShownAsSoonWithAnEarlierLargeStepAsWithout) {
+  constexpr std::size_t runs = 40;
+  for (const std::size_t earlier : {0U, 4U, 15U, 30U}) {
+    for (const std::size_t recent : {3U, 4U}) {
+      std::mt19937_64 random(1);
+      std::normal_distribution<double> noise(0, 0.03);
+      int shown = 0;
+      for (int i = 0; i < 50; ++i) {
+        std::vector<double> values;
+        for (std::size_t run = 0; run < runs; ++run)
+          values.push_back((run < earlier ? 2 : run + recent < runs ? 1 : 1.6) * std::exp(noise(random)));
+        const std::vector<Change> changes = find_changes(values);
+        const auto is_recent = [&](const Change& c) { return c.kind == Class::step && c.position == runs - recent; };
+        shown += std::ranges::any_of(changes, is_recent) || far_off_end(values, false, changes);
+      }
+      EXPECT_GE(shown, 49) << earlier << " " << recent;
+    }
+  }
+}
+
+TEST(RecentStep, IsFarOffIfItsRunsAreTooNoisyForAStep) {
+  const std::vector<double> values = {160, 165, 175, 165, 180, 185, 175, 170, 80, 72,  69,  71, 71,
+                                      75,  77,  69,  66,  69,  74,  68,  80,  69, 125, 122, 107};
+  const std::vector<Change> changes = {{Class::step, 8, 8, 8, values.size(), 170, 71, -0.87, 0}};
+  EXPECT_NEAR(far_off_end(values, false, changes).value_or(0), 0.72, 0.01);
+  EXPECT_FALSE(far_off_end(std::span(values).first(22), false, changes));
 }
 
 TEST(NoisyHistory, TheHeadlineMentionsNoisyBenchmarks) {

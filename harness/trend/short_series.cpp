@@ -161,7 +161,6 @@ std::vector<Step> find_steps_in_short_series(std::span<const double> values, dou
 
 void add_steps_at_ends(std::span<const double> values, double noise, std::vector<Step>& steps) {
   const std::size_t n = values.size();
-  const std::vector<Step> known_steps = steps;
   // Examines at most `limit` points at one end. Just past the window there may be a level or the rest of a spike, so
   // the window grows if a step lies near its inner edge.
   const auto scan_end = [&](std::size_t limit, bool at_end) {
@@ -169,8 +168,7 @@ void add_steps_at_ends(std::span<const double> values, double noise, std::vector
       if (count < 2 * shortest_end) return;
       const std::size_t begin = at_end ? n - count : 0, end = begin + count;
       // The window may be quiet by chance, so assume at least the noise of the rest of the history.
-      const double noise_elsewhere =
-          at_end ? scatter(values, known_steps, 0, begin) : scatter(values, known_steps, end, n);
+      const double noise_elsewhere = at_end ? scatter(values, steps, 0, begin) : scatter(values, steps, end, n);
       std::vector<Step> found =
           find_steps_in_short_series(values.subspan(begin, count), std::max(noise, noise_elsewhere));
       const std::size_t distance_to_inner_edge = found.empty() ? count
@@ -184,8 +182,9 @@ void add_steps_at_ends(std::span<const double> values, double noise, std::vector
       return;
     }
   };
-  scan_end(steps.empty() ? n : n - steps.back().position, true);
+  // A step at the start comes first, or it would count as noise, and hide one at the end.
   scan_end(steps.empty() ? n : steps.front().position, false);
+  scan_end(steps.empty() ? n : n - steps.back().position, true);
 }
 
 }  // namespace trend

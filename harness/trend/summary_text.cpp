@@ -1,6 +1,7 @@
 #include "harness/trend/summary_text.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -55,6 +56,11 @@ Commits commits_of(const ScanResult& scan, const std::string& db, const std::str
   for (const harness::ChangePoint& c : scan.changes) {
     if (!commits.names.contains(c.commit_after)) unknown.push_back(c.commit_after);
   }
+  for (const harness::Regression& r : scan.regressions) {
+    for (const std::string& commit : {r.culprit, r.commit_after}) {
+      if (!commit.empty() && !commits.names.contains(commit)) unknown.push_back(commit);
+    }
+  }
   for (harness::CommitName& c : harness::commit_names(project, unknown)) commits.names[c.id] = std::move(c);
   return commits;
 }
@@ -67,15 +73,17 @@ BlockName name_of(const Block& block, const Commits& commits) {
   std::size_t commit_count =
       harness::commits_between(commits.project, block.commit_before, block.commit_after, max_counted_commits).size();
   if (commit_count == 0) commit_count = std::min(count_measured_commits(block), max_counted_commits);
-  if (commit_count > 1)
+  if (commit_count > 1 && block.culprit.empty())
     return {fmt::format("One of {}{} commits", commit_count, commit_count == max_counted_commits ? " or more" : "")};
-  const auto known = commits.names.find(block.commit_after);
+  const std::string& commit = block.culprit.empty() ? block.commit_after : block.culprit;
+  const auto known = commits.names.find(commit);
   if (known == commits.names.end() || known->second.subject.empty())
-    return {"Commit " + short_commit(block.commit_after), {block.commit_after, "", ""}};
+    return {"Commit " + short_commit(commit), {commit, "", ""}};
   return {known->second.subject, known->second};
 }
 
-std::string headline(const ScanResult& scan, std::span<const Block> slower) {
+std::string headline(const ScanResult& scan, const HistoryResult& result) {
+  const std::span<const Block> slower = result.slower.empty() ? result.accepted : result.slower;
   const std::size_t slower_count = count_benchmarks(slower), noisy = scan.noisy.size();
   std::set<std::string> benchmark_names;
   for (const harness::SeriesHistory& h : scan.histories) benchmark_names.insert(h.stored.series.benchmark);
@@ -93,12 +101,15 @@ std::string headline(const ScanResult& scan, std::span<const Block> slower) {
         block.entries, [](const CurrentChange& c) { return harness::has_own_words(c.history->stored.series); });
   });
   const char* const word = are_times ? "slower" : "worse";
-  if (benchmark_names.size() == 1) return fmt::format("The benchmark became {} and still is", word);
-  return fmt::format("{} of {} became {} and still {}", slower_count, number_of(benchmark_names.size(), "benchmark"),
-                     word, slower_count == 1 ? "is" : "are");
+  const char* const end = result.slower.empty() ? ", as accepted"
+                          : slower_count == 1   ? " and still is"
+                                                : " and still are";
+  if (benchmark_names.size() == 1) return fmt::format("The benchmark became {}{}", word, end);
+  return fmt::format("{} of {} became {}{}", slower_count, number_of(benchmark_names.size(), "benchmark"), word, end);
 }
 
-std::vector<std::string> grounds(const ScanResult& scan, std::span<const Block> slower) {
+std::vector<std::string> grounds(const ScanResult& scan, const HistoryResult& result) {
+  const std::span<const Block> slower = result.slower;
   const auto first_drift = std::find_if(slower.begin(), slower.end(), [](const Block& b) { return b.is_drift; });
   const auto commits = std::size_t(first_drift - slower.begin());
   const std::size_t stepped = count_benchmarks(slower.first(commits)),
@@ -107,6 +118,8 @@ std::vector<std::string> grounds(const ScanResult& scan, std::span<const Block> 
   if (stepped > 1)
     out.push_back(fmt::format("{} changed at {}.", stepped, commits == 1 ? "once" : number_of(commits, "commit")));
   if (drifts > 0) out.push_back(fmt::format("{} crept up slowly.", drifts));
+  if (!slower.empty() && !result.accepted.empty())
+    out.push_back(number_of(count_benchmarks(result.accepted), "benchmark") + " became slower, as accepted.");
   std::set<std::string> new_regressions;  // by benchmark, which may have one for each platform and metric
   for (const harness::Regression& r : scan.regressions) {
     if (r.session != scan.newest || r.state == harness::RegressionState::fixed ||
@@ -117,9 +130,10 @@ std::vector<std::string> grounds(const ScanResult& scan, std::span<const Block> 
                                                            : history->stored.series.benchmark);
   }
   if (const std::size_t count = scan.far_off.size(); count > 0)
-    out.push_back(fmt::format("The newest runs of {}{} are far off, but it's too early to call that a step.",
-                              harness::visible(*scan.far_off.begin()),
-                              count == 1 ? "" : fmt::format(" and {} more", count - 1)));
+    out.push_back(
+        fmt::format("The newest runs of {} ({:+.0f} %){} are far off, but it's too early to call that a step.",
+                    harness::visible(scan.far_off.begin()->first), 100 * scan.far_off.begin()->second,
+                    count == 1 ? "" : fmt::format(" and {} more", count - 1)));
   if (!new_regressions.empty())
     out.push_back(fmt::format("The newest run found {}.", number_of(new_regressions.size(), "new regression")));
   if (!scan.noisy.empty()) {
@@ -129,12 +143,20 @@ std::vector<std::string> grounds(const ScanResult& scan, std::span<const Block> 
         "machine.",
         harness::visible(*scan.noisy.begin()), others == 0 ? "" : " and " + number_of(others, "other benchmark")));
   }
-  if (const std::size_t better = count_benchmarks(faster(scan)); better > 0)
+  if (const std::size_t better = count_benchmarks(result.faster); better > 0)
     out.push_back(number_of(better, "benchmark") + " became faster.");
-  if (const std::size_t other = count_benchmarks(changed(scan)); other > 0)
+  if (const std::size_t other = count_benchmarks(result.changed); other > 0)
     out.push_back(number_of(other, "benchmark") +
                   " changed in a counter; only you know whether that's better or worse.");
   return out;
+}
+
+std::string acceptance_text(const Block& block) {
+  std::vector<std::string> reasons;
+  for (const CurrentChange& entry : block.entries) {
+    if (!entry.reason.empty() && std::ranges::count(reasons, entry.reason) == 0) reasons.push_back(entry.reason);
+  }
+  return reasons.empty() ? "accepted" : fmt::format("accepted: {}", fmt::join(reasons, "; "));
 }
 
 std::string size_text(double change, const harness::Series& series, double base) {

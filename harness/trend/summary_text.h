@@ -30,9 +30,12 @@ BlockName name_of(const Block& block, const Commits& commits);
 
 // Returns "2 of 4 benchmarks became slower and still are", "No benchmark is slower", or a note that the runs are too
 // noisy.
-std::string headline(const ScanResult& scan, std::span<const Block> slower);
+std::string headline(const ScanResult& scan, const HistoryResult& result);
 // Returns the sentences below the headline: how many commits are to blame, what's new, and what else changed.
-std::vector<std::string> grounds(const ScanResult& scan, std::span<const Block> slower);
+std::vector<std::string> grounds(const ScanResult& scan, const HistoryResult& result);
+
+// Returns "accepted: bounds checks" for a block of accepted slowdowns.
+std::string acceptance_text(const Block& block);
 
 // Formats a change in a history. A count changes by per cent, too, unless it begins or ends at zero, or changes too
 // little for that.

@@ -1,8 +1,8 @@
-// Shows the open slowdowns, grouped by the commit that caused them. The largest slowdown gets a chart and next steps, and the others are listed below it.
+// Shows the slowdowns, grouped by the commit that caused them. The largest slowdown gets a chart and next steps, and the others are listed below it.
 // If there are many commits, only the first is expanded, and the others form a list with sparklines.
 
 // The colour comes from the block, because one benchmark may be slower on one machine and faster on another.
-const ways = {slower: "worse", faster: "better", changed: ""};
+const ways = {slower: "worse", accepted: "worse", faster: "better", changed: ""};
 function blocks(id, open = true) {
   const list = facts[id] || [], tone = ways[id];
   return list.map((block, i) => {
@@ -15,6 +15,7 @@ function blocks(id, open = true) {
         make(`span.${tone}`, ` ${first.text}`), others.length > 0 && make("span.muted", ` and ${others.length} more`)),
       make("p", block.commit ? ["since ", make("b", commitOf({...block, subject: block.title}, 160))] : make("b", nameOf(block.title, 160)),
         by && `, ${by}`, !block.commit && [" (", range || block.age, ")"], block.edited && `; ${block.edited}`),
+      block.acceptance && make("p", block.acceptance),
       drawnLater(benchmark)));
     card.fill = () => {
       card.fill = () => {};

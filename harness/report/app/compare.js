@@ -8,8 +8,17 @@ function chooser(from, to) {
   return make("p.chooser", ends[0], " → ", ends[1]);
 }
 
-const calm = "within the noise", unknown = "with too few runs to tell";
-const wordOf = ({noise, better}, change) => noise === null ? unknown : Math.abs(change) <= noise ? calm
+const calm = "unchanged", unknown = "with too few runs to tell";
+
+// Returns how much two points can differ by chance, in the unit of their change, or null if that's unknown. Ratios have their intervals.
+// Absolute times also move with the machine, from run to run.
+function noiseBetween(one, a, b) {
+  const errorOf = ({value, low, high}) => Math.max(value - low, high - value) * (one.difference?.times ?? 100 / Math.abs(value || 1));
+  const ofIntervals = Math.hypot(errorOf(a), errorOf(b));
+  return one.scaled_to ? ofIntervals : one.noise === null ? null : Math.max(one.noise, ofIntervals);
+}
+
+const wordOf = ({limit, better}, change, noise) => noise === null ? unknown : Math.abs(change) <= noise || Math.abs(change) < limit ? calm
   : !better ? "changed" : (change > 0) === (better === "less") ? "slower" : "faster";
 
 function comparison(older, newer) {
@@ -24,8 +33,8 @@ function comparison(older, newer) {
     const [a, b] = [from, to].map((run) => points.findLast(isOf(run)));
     if (!a || !b) return [];
     const step = b.value - a.value, size = step && Math.abs(step / a.value);  // relative, so that changes in different units can be sorted
-    const change = one.difference ? one.difference.times * step : 100 * Math.sign(step) * size, word = wordOf(one, change);
-    return [{one, a, b, change, size, word, tone: {slower: "worse", faster: "better"}[word] || ""}];
+    const change = one.difference ? one.difference.times * step : 100 * Math.sign(step) * size, noise = noiseBetween(one, a, b), word = wordOf(one, change, noise);
+    return [{one, a, b, change, size, noise, word, tone: {slower: "worse", faster: "better"}[word] || ""}];
   })).sort((l, r) => Number(!l.tone) - Number(!r.tone) || r.size - l.size);
   const counts = ["slower", "faster", "changed", calm, unknown].map((word) => rows.filter((row) => row.word === word)).filter((some) => some.length);
   const percent = " %", unitOf = ({difference}) => difference ? difference.unit : percent;
@@ -35,16 +44,18 @@ function comparison(older, newer) {
   };
   const areTwo = from.commit && to.commit && from.commit !== to.commit && !from.isDirty && !to.isDirty;
   return [
-    make("h2", !rows.length ? "No benchmark was measured in both" : rows.every(({word}) => word === calm) ? "Nothing changed beyond the noise"
+    make("h2", !rows.length ? "No benchmark was measured in both" : rows.every(({word}) => word === calm) ? "Nothing changed beyond the noise and the tolerance"
       : counts.map((some, i) => [i > 0 && ", ", make(`span.${some[0].tone}`, `${some.length} ${some[0].word}`)])),
     chooser(from, to),
-    make("p.muted", "One run of each, measured at different times, so only large changes are certain."),
+    make("p.muted", rows.every(({one}) => one.scaled_to) ? "A change counts if it exceeds both points' intervals and the tolerance."
+      : "One run of each, measured at different times, so only large changes are certain."),
     areTwo && steps([["For a verdict, measure both side by side", `swarmperf ab ${from.commit} ${to.commit}`]], "", "flat"),
     areTwo && make("p", facts.repository && link("What changed in the code", `${facts.repository}/compare/${from.commit}...${to.commit}`),
       hasSessions && [" ", make("a", {href: `/compare/${from.commit}..${to.commit}`}, "All that is stored about both")]),
     rows.length > 0 && table([["Benchmark", "name"], ["History", "drawn"], ["Change", "number"], ["Before → after", "ends"], ["Noise", "number"]],
-      rows.map(({one, a, b, change, size, tone}) => [listed(one), drawnLater(one), [make("b", signs[tone], sized(one, change)), size, tone],
-        `${valueOf(one, a.value)} → ${valueOf(one, b.value)}`, one.noise === null ? "unknown" : [`± ${one.noise}${unitOf(one)}`, one.noise]]), {label: "Both runs", kind: "stacked"}),
+      rows.map(({one, a, b, change, size, noise, tone}) => [listed(one), drawnLater(one), [make("b", signs[tone], sized(one, change)), size, tone],
+        `${valueOf(one, a.value)} → ${valueOf(one, b.value)}`, noise === null ? "unknown" : [`± ${Number(noise.toPrecision(2))}${unitOf(one)}`, noise]]),
+      {label: "Both runs", kind: "stacked"}),
   ];
 }
 

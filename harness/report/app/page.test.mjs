@@ -29,7 +29,7 @@ function history({commits = 30, count = 4, name = (i) => `BM_${i}`, subject = (i
     for (let run = 0; run < commits; run += 1) levels.push(Math.round(5000 * (at >= 0 && run >= at ? size : 1) * (1 + 0.01 * random())));
     const percent = `+${Math.round(100 * size - 100)} %`, slower = at >= 0;
     return {id: `b-${i}`, name: name(i), about: "", unit: " µs", decimals: 3, better: "less", value: `${levels.at(-1) / 1000} µs`, change: slower ? percent : "", tone: slower ? "worse" : "", since: slower ? "2 Nov 2026" : "",
-      tolerance: {low: 4780, high: 5280, text: "± 5 % tolerance"}, noise: 2, limits: [], events: [], steps: [["Find the function", `swarmperf profile b-${i}`]],
+      tolerance: {low: 4780, high: 5280, text: "± 5 % tolerance"}, noise: 2, limit: 5, limits: [], events: [], steps: [["Find the function", `swarmperf profile b-${i}`]],
       lines: [{machine: "AMD EPYC", from: 0, values: levels.map((level, run) => run ? level - levels[run - 1] : level)}],
       changes: slower ? [{at, to: commits - 1, kind: "step", tone: "worse", text: percent, before: 5025, after: Math.round(5025 * size),
         labels: ["5.025 µs", `${(5.025 * size).toFixed(3)} µs`], words: `${percent}: 5.025 → ${(5.025 * size).toFixed(3)} µs`}] : []};
@@ -143,10 +143,16 @@ before(async () => {
   again.benchmarks[2].lines[0].values = [...Array(29).fill(0), 5];
   again.benchmarks[3].noise = null;
   write("again", again);
+  const ratios = history();
+  ratios.benchmarks.forEach((one, i) => {  // The changes are 0.02, 3, 20 and 20 %, and the last has wide intervals.
+    Object.assign(one, {scaled_to: "AMD EPYC", noise: 0});
+    Object.assign(one.lines[0], {values: [5000, ...Array(28).fill(0), [1, 150, 1000, 1000][i]], spread: Array(60).fill(i === 3 ? 900 : 0)});
+  });
+  write("ratios", ratios);
   const counts = history();
-  Object.assign(counts.benchmarks[1], {unit: " pages", decimals: 0, noise: 0, difference: {times: 1, unit: " pages"}});
+  Object.assign(counts.benchmarks[1], {unit: " pages", decimals: 0, noise: 0, limit: 1, difference: {times: 1, unit: " pages"}});
   counts.benchmarks[1].lines[0].values = [40, ...Array(28).fill(0), -20];
-  Object.assign(counts.benchmarks[2], {unit: "", decimals: 4, noise: 0.5, difference: {times: 0.01, unit: " %"}});  // a fraction
+  Object.assign(counts.benchmarks[2], {unit: "", decimals: 4, noise: 0.5, limit: 1, difference: {times: 0.01, unit: " %"}});  // a fraction
   counts.benchmarks[2].lines[0].values = [2000, ...Array(28).fill(0), 300];
   write("differences", counts);
   write("hostile", {...history({count: 300, name: (i) => i === 10 ? `\u05e9\u05dc\u05d5\u05dd ${script_injection}` : prefixed(i), subject: (i) => i % 2 ? script_injection : "word ".repeat(400)}), kind: "comparison", results: gate({count: 300, name: prefixed}).results});
@@ -397,18 +403,23 @@ test("a URL can point to a benchmark, a comparison of two commits, or a search",
   const [older, newer] = await page.evaluate(() => JSON.parse(document.getElementById("facts").textContent).runs.commit.filter((_, i) => i === 300 || i === 999));
   const setHash = (to) => navigate(page, () => page.evaluate((text) => { location.hash = text; }, to));
   await setHash(`compare=${older}..${newer.slice(0, 7)}`);
-  assert.match(await page.locator(".detail h2").first().innerText(), /^1\d slower, 18\d within the noise$/);
+  assert.match(await page.locator(".detail h2").first().innerText(), /^1\d slower, 18\d unchanged$/);
   assert.match(await page.locator(".detail code").first().innerText(), new RegExp(`^swarmperf ab ${older} ${newer}$`));
   await setHash("compare=v1.0..v2.0");
   assert.match(await page.locator(".detail code").first().innerText(), /^swarmperf ab v1\.0 v2\.0$/);
 });
 
+test("two commits only differ by more than their intervals and the tolerance", async (t) => {
+  const page = await open(t, "ratios#compare=@0..@29");
+  assert.equal(await page.locator(".detail h2").first().innerText(), "1 slower, 3 unchanged");
+});
+
 test("two runs of one commit can be compared, even if a value was 0 or the noise is unknown", async (t) => {
   const page = await open(t, "again#compare=@29..@29"), detail = page.locator(".detail");
-  assert.equal(await detail.locator("h2").first().innerText(), "3 within the noise, 1 with too few runs to tell");
+  assert.equal(await detail.locator("h2").first().innerText(), "3 unchanged, 1 with too few runs to tell");
   await detail.locator("select").first().selectOption({index: 29});
   await detail.getByText("from 0").waitFor();
-  assert.equal(await detail.locator("h2").first().innerText(), "2 slower, 1 within the noise, 1 with too few runs to tell");
+  assert.equal(await detail.locator("h2").first().innerText(), "2 slower, 1 unchanged, 1 with too few runs to tell");
   assert.equal(await detail.getByText("swarmperf ab").count(), 0, "it would compare the commit with itself");
 });
 

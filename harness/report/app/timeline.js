@@ -13,7 +13,7 @@ function timeline() {
       : [known.title.replace(/^One/, "one"), " ", make("a", {href: `#compare=${known.range.join("..")}`}, known.range.map((id) => hashOf(id)).join(".."))];
   const fix = ({one, change}) => suspects(one.changes.find(({at, tone}) => at === change.fixed && tone === "better") ?? {at: change.fixed});
   const state = (row) => row.change.fixed !== undefined ? [make("b", "fixed"), " by ", fix(row)]
-    : isOpen(row) ? make("b.worse", "still worse") : row.change.tone === "worse" ? "no longer open" : make("b.better", "better");
+    : isOpen(row) ? make("b.worse", row.one.is_accepted ? "worse, as accepted" : "still worse") : row.change.tone === "worse" ? "no longer open" : make("b.better", "better");
   const cells = (row) => [listed(row.one), changeOf(row.change.fixed === undefined ? row.change.tone : "", row.change.text, row.one.metric),
     make("span", row.change.kind === "drift" ? "slowly, since " : "", suspects(row.change)), make("span", state(row))];
   return make("section.card", {id: "timeline"}, make("h2", "What changed"),

@@ -46,6 +46,7 @@ const overview = make("div",
   notes(true).length > 0 && make("section.notice", noted(notes(true))),
   isComparison ? [allResults(), queue(), failures(), answers(), mustHaves(), declaredCharts(), otherMisses()]
     : [queue(), timeline(), otherMisses(), declaredCharts(), failures(), !facts.is_backfill && sinceTheRunBefore(), blocks("slower"),
+      blocks("accepted", !facts.slower?.length),
       !facts.slower?.length && steps(facts.steps, "", "flat"), historyByCategory()],
   // A project that declares its charts doesn't need the charts that are inferred from benchmark names.
   eachTarget(), make("div.half", !facts.charts && !hasCategories() && [peers(), platforms(), growth()], score()),

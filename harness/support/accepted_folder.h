@@ -1,0 +1,8 @@
+// Where a project keeps the files that accept slowdowns (config/accepted_file.h), relative to its bench.toml.
+#pragma once
+
+namespace harness {
+
+inline constexpr const char* accepted_folder = "baselines/accepted";
+
+}  // namespace harness
