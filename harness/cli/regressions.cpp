@@ -46,8 +46,9 @@ struct Options {
 };
 
 std::string shown_note(const Regression& r) {
-  const bool lacks_reason = r.state == RegressionState::acknowledged && r.note.find(r.reason) == std::string::npos;
-  return lacks_reason ? "accepted: " + r.reason + (r.note.empty() ? "" : "; " + r.note) : r.note;
+  if (r.state != RegressionState::acknowledged || r.reason.empty() || r.note == r.reason) return r.note;
+  const std::string acceptance = "accepted: " + r.reason;
+  return r.note.empty() || r.note == acceptance ? acceptance : acceptance + "; " + r.note;
 }
 
 Series series_of(const Regression& r, const std::vector<StoredSeries>& all) {

@@ -128,6 +128,8 @@ std::vector<Regression> BranchHistory::regressions_of(const GateFinding& finding
     entry.reason = finding.slowdown.verdict.accepted.reason;
     entry.commit_before = line_.commits()[finding.range.before].id;
     entry.commit_after = line_.commits()[finding.range.after].id;
+    const bool came_with_one_commit = finding.range.after == finding.range.before + 1;
+    if (came_with_one_commit) entry.culprit = entry.commit_after;
     entry.change = finding.slowdown.verdict.change.value_or(std::numeric_limits<double>::infinity());
     if (entry.id != 0) apply_events(entry, finding.changed_ns);
   }

@@ -79,18 +79,21 @@ double smallest_visible_change(const AnchoredLine& line, std::size_t position) {
   return std::max(std::hypot(error_at(position - 1), error_at(position)), 2 * noise_between_builds);
 }
 
-// Adds the large jumps that later points can't confirm, because they only repeat a level. A revert is such a jump, and
-// so is a step whose confirmation ran out of time.
+// Adds the large jumps that a fit can't find, because the points on one side only repeat a level. A revert is such a
+// jump, and so is a step whose confirmation ran out of time.
 std::vector<harness::ConfirmedStep> with_clear_jumps(std::span<const double> values, const AnchoredLine& line,
                                                      const std::vector<bool>& is_repeated) {
   constexpr double min_proven_change = 0.03;
   std::vector<harness::ConfirmedStep> steps = line.steps;
   for (std::size_t i = 1; i < values.size(); ++i) {
     const double change = std::log(values[i] / values[i - 1]);
-    const bool is_kept = is_repeated[i] || (i + 1 < values.size() && values[i + 1] == values[i]);
+    const bool has_next = i + 1 < values.size();
+    const bool is_kept = is_repeated[i] || (has_next && values[i + 1] == values[i]);
+    const bool ends_repeats =
+        is_repeated[i - 1] && has_next && std::abs(std::log(values[i + 1] / values[i])) < std::abs(change) / 2;
     const bool is_confirmed = std::ranges::count(line.steps, i, &harness::ConfirmedStep::position) > 0;
-    if (is_kept && !is_confirmed && std::abs(change) >= smallest_visible_change(line, i) + min_proven_change)
-      steps.push_back({i, change});
+    const bool is_clear = std::abs(change) >= smallest_visible_change(line, i) + min_proven_change;
+    if ((is_kept || ends_repeats) && is_clear && !is_confirmed) steps.push_back({i, change});
   }
   return steps;
 }

@@ -62,7 +62,8 @@ class RegressionLister {
     for (Regression& r : stored) {
       if (r.id != 0)
         decisions_[r.id] = branch_ != nullptr ? branch_->decision_on(r.id) : last_decision(history_.events(r.id));
-      if (r.id != 0) r.culprit = bisected_commit(history_.events(r.id));
+      const std::string bisected = r.id != 0 ? bisected_commit(history_.events(r.id)) : "";
+      if (!bisected.empty()) r.culprit = bisected;
       if (const auto& decision = decisions_[r.id]; decision && decision->state == RegressionState::acknowledged)
         r.reason = decision->note;
       const std::optional<std::size_t> index = history_of(r);

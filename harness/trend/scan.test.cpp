@@ -107,7 +107,7 @@ TEST_F(TrendScan, CounterDirectionIsInferredFromTheName) {
   EXPECT_THAT(names(history_result(latest).slower),
               ElementsAre("BM_Parse [allocs_per_iter]", "BM_Parse [max_bytes_used]"));
   EXPECT_THAT(names(history_result(latest).faster), IsEmpty());
-  EXPECT_THAT(names(changed(latest)), ElementsAre("BM_Parse [errors]"));
+  EXPECT_THAT(names(history_result(latest).changed), ElementsAre("BM_Parse [errors]"));
   for (int i = 0; i < 8; ++i) import_day(3);
   latest = run_scan(true);
   EXPECT_THAT(names(history_result(latest).slower), IsEmpty());
