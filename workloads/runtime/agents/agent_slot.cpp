@@ -60,7 +60,6 @@ template <class Code>
   running.turn.store(turn, std::memory_order_release);
   code();
   life.run_ready();
-  braces::running_frame = nullptr;
   std::exception_ptr failure;
   if (life.coroutine.has_begun() && life.coroutine.has_ended()) [[unlikely]] {
     failure = life.coroutine.failure();

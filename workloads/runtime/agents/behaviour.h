@@ -77,8 +77,6 @@ class AgentSpawner {
   template <class Function, class... Arguments>
   requires AgentFunction<Function, Arguments...> Address spawn(const SpawnOptions& options, Function function,
                                                                Arguments... arguments) {
-    braces::own(const_cast<std::string&>(options.name));
-    if (options.record) braces::own(const_cast<std::string&>(options.record->name));
     return begin(options, behaviour(std::move(function), std::move(arguments)...));
   }
 

@@ -9,13 +9,6 @@
 namespace workloads::agents {
 namespace {
 
-// Applies the g++ 12 workaround (gcc12_workaround.h). Most strings don't need it, and every message passes through
-// here, so a cheap inline check comes before the call that searches the coroutine frame.
-void own(std::string& body) {
-  const auto distance = reinterpret_cast<std::uintptr_t>(body.data()) - reinterpret_cast<std::uintptr_t>(&body);
-  if (distance >= sizeof body && braces::is_in_frame(&body)) braces::own(body);
-}
-
 // Sends a message, and returns false if the recipient's mailbox is full. Messages from an agent that was abandoned
 // after a hang are silently dropped.
 bool post(Life& life, std::unique_ptr<TicketMessage> message) {
@@ -78,7 +71,6 @@ Message NextMessage::take_unread_or_none() const {
 }
 
 void Answer::await_suspend(std::coroutine_handle<> frame) {
-  own();
   Interruptible::await_suspend(frame);
   begin();
 }
@@ -104,7 +96,6 @@ bool ExitWait::keeps_system_running() const {
 }
 
 void ExitWait::await_suspend(std::coroutine_handle<> frame) {
-  own();
   suspend(frame, keeps_system_running(), true);
   begin();
 }
@@ -119,7 +110,6 @@ Context::~Context() {
 }
 
 SendResult Context::send(Address to, std::string body) {
-  own(body);
   return send(std::make_unique<TextMessage>(Kind::message, address(), to, 0, &body));
 }
 
@@ -129,7 +119,6 @@ SendResult Context::send(std::unique_ptr<TextMessage> message) {
 }
 
 SendResult Context::reply(Message& message, std::string body) {
-  own(body);
   TextMessage& request = message.received();
   const bool is_question = kind_of(request) == Kind::question;
   set_kind(request, Kind::message);  // Marks the question as answered.
@@ -140,7 +129,6 @@ SendResult Context::reply(Message& message, std::string body) {
 }
 
 Answer Context::ask(Address to, std::string body, Duration timeout) {
-  own(body);
   const std::uint64_t ticket = new_ticket();
   return {*this, ticket, timeout, std::make_unique<Question>(Kind::question, address(), to, ticket, &body)};
 }

@@ -98,7 +98,6 @@ class Context : public AgentSpawner, public detail::CacheAllocated {
   // it throws MailboxFull. If it throws, the message is never delivered. It doesn't wait for an agent in another
   // process.
   Task<> send_when_room(Address to, std::string body, Duration timeout = forever) {
-    braces::own(body);
     return offer(to, std::move(body), timeout);
   }
   // These overloads take values of your own types.
@@ -111,17 +110,8 @@ class Context : public AgentSpawner, public detail::CacheAllocated {
     return send(std::make_unique<TextMessage>(address(), to, value));
   }
   template <Typed T>
-  SendResult send(Address to, T&& value) {
-    if (braces::is_in_frame(&value)) typed::own(const_cast<std::remove_const_t<T>&>(value));
-    return send(to, std::as_const(value));
-  }
-  template <Typed T>
   SendResult reply(Message& message, const T& value) {
     return reply(message, pack(value));
-  }
-  template <Typed T>
-  SendResult reply(Message& message, T&& value) {
-    return reply(message, pack(std::forward<T>(value)));
   }
   template <class T>
   [[nodiscard("ask() sends nothing without co_await")]] Answer ask(Address to, T&& value,
@@ -143,11 +133,6 @@ class Context : public AgentSpawner, public detail::CacheAllocated {
   // or after the call has returned, depending on `on_cancel`.
   template <class Work>
   Task<detail::WorkResult<std::decay_t<Work>>> elsewhere(Work&& work, OnCancel on_cancel = OnCancel::wait) {
-#if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
-    static_assert(std::is_lvalue_reference_v<Work> || std::is_trivially_destructible_v<Work>,
-                  "g++ 12 destroys twice what a lambda has captured by value inside of a co_await; name it first: "
-                  "auto work = [...] {...}; co_await self.elsewhere(work)");
-#endif
     return run_elsewhere(std::decay_t<Work>(std::forward<Work>(work)), on_cancel);
   }
 
@@ -174,7 +159,6 @@ class Context : public AgentSpawner, public detail::CacheAllocated {
   // Saves the agent's state under SpawnOptions::record, and returns once the state would survive the process being
   // killed. Throws if the state can't be written. Saving is never cancelled, so a dismissed agent can still save.
   Task<> save(std::string state) {
-    braces::own(state);
     return write(std::move(state));
   }
   template <class T>
@@ -237,8 +221,7 @@ class CancelShield {
 template <class Work>
 Task<detail::WorkResult<Work>> Context::run_elsewhere(Work work, OnCancel on_cancel) {
   using Result = detail::WorkResult<Work>;
-  // The callable is shared, because a call that hangs or is abandoned may outlive this coroutine. It's a named variable
-  // because of the g++ 12 bug that elsewhere() describes.
+  // The callable is shared, because a call that hangs or is abandoned may outlive this coroutine.
   auto shared_work = std::make_shared<Work>(std::move(work));
   std::function<void(const std::stop_token&)> call;
   if constexpr (std::is_void_v<Result>) {

@@ -8,9 +8,8 @@ namespace workloads::agents {
 namespace {
 
 thread_local std::pmr::memory_resource* current_agent_heap = nullptr;
-// A header in front of each coroutine frame stores its memory resource and its size.
-using braces::head_bytes;
-static_assert(head_bytes >= sizeof(void*) + sizeof(std::size_t));
+// A header in front of each agent's frame stores its memory resource.
+constexpr std::size_t head_bytes = alignof(std::max_align_t);
 
 // The coroutine that this thread's innermost transfer() loop is running, or will run next.
 thread_local constinit std::coroutine_handle<> resumed_by_loop;
@@ -42,7 +41,7 @@ void* Agent::promise_type::operator new(std::size_t bytes) {
   void* const memory =
       heap != nullptr ? heap->allocate(bytes + head_bytes) : detail::allocate_block(bytes + head_bytes);
   new (memory) std::pmr::memory_resource*(heap);
-  return braces::begin_frame(memory, bytes);
+  return static_cast<std::byte*>(memory) + head_bytes;
 }
 
 void Agent::promise_type::operator delete(void* memory, std::size_t bytes) noexcept {

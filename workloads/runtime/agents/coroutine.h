@@ -10,13 +10,17 @@
 #pragma once
 
 #include <coroutine>
+#include <cstddef>
 #include <exception>
 #include <memory_resource>
 #include <optional>
 #include <utility>
 
 #include "workloads/runtime/agents/block_cache.h"
-#include "workloads/runtime/agents/gcc12_workaround.h"
+
+#if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
+#error "This g++ destroys temporaries inside co_await twice. Use g++ 16 or newer."
+#endif
 
 namespace workloads::agents {
 
@@ -47,7 +51,6 @@ class Agent {
 
   // The runtime calls this to run the agent until it first suspends. has_ended() and failure() require has_begun().
   void begin() {
-    braces::running_frame = static_cast<std::byte*>(frame_.address());
     frame_.resume();
   }
   bool has_begun() const { return frame_ != nullptr; }
@@ -81,17 +84,16 @@ void transfer(std::coroutine_handle<> from, std::coroutine_handle<> to) noexcept
 // The part of a task's promise that doesn't depend on the result type.
 struct TaskPromise {
   static void* operator new(std::size_t bytes) {
-    return braces::begin_frame(allocate_block(bytes + braces::head_bytes), bytes);
+    return allocate_block(bytes);
   }
   static void operator delete(void* frame, std::size_t bytes) noexcept {
-    free_block(static_cast<std::byte*>(frame) - braces::head_bytes, bytes + braces::head_bytes);
+    free_block(frame, bytes);
   }
   // Resumes the coroutine that awaits the task.
   struct Final {
     bool await_ready() const noexcept { return false; }
     template <class Promise>
     void await_suspend(std::coroutine_handle<Promise> frame) const noexcept {
-      braces::running_frame = frame.promise().awaiting_frame;
       transfer(frame, frame.promise().awaiting);
     }
     void await_resume() const noexcept {}
@@ -100,7 +102,6 @@ struct TaskPromise {
   Final final_suspend() const noexcept { return {}; }
   void unhandled_exception() noexcept { failure = std::current_exception(); }
   std::coroutine_handle<> awaiting;
-  std::byte* awaiting_frame = nullptr;
   std::exception_ptr failure;
 };
 
@@ -129,10 +130,7 @@ class [[nodiscard]] Task {
     Task get_return_object() { return Task(std::coroutine_handle<promise_type>::from_promise(*this)); }
   };
 
-  Task(Task&& other) noexcept {
-    other.own();
-    frame_ = std::exchange(other.frame_, nullptr);
-  }
+  Task(Task&& other) noexcept : frame_(std::exchange(other.frame_, nullptr)) {}
   Task& operator=(Task&&) = delete;
   ~Task() {
     if (frame_) frame_.destroy();
@@ -140,10 +138,8 @@ class [[nodiscard]] Task {
 
   bool await_ready() const noexcept { return false; }
   void await_suspend(std::coroutine_handle<> awaiting) {
-    own();
     if (!frame_ || frame_.promise().awaiting) detail::throw_task_already_awaited();
     frame_.promise().awaiting = awaiting;
-    frame_.promise().awaiting_frame = std::exchange(braces::running_frame, static_cast<std::byte*>(frame_.address()));
     detail::transfer(awaiting, frame_);
   }
   Result await_resume() {
@@ -153,11 +149,7 @@ class [[nodiscard]] Task {
 
  private:
   explicit Task(std::coroutine_handle<promise_type> frame) : frame_(frame) {}
-  void own() noexcept {
-    if (Task* original = place_.original_of(this)) original->frame_ = nullptr;
-  }
   std::coroutine_handle<promise_type> frame_;
-  braces::Place place_;
 };
 
 }  // namespace workloads::agents

@@ -57,7 +57,6 @@ struct Branch {
 
   // If `waiting` is set, these describe the pending wait. `arrived` is the message that ends it.
   std::coroutine_handle<> waiting;
-  std::byte* waiting_frame = nullptr;
   std::uint64_t ticket = 0, until_ns = 0;
   std::span<const std::uint64_t> more_tickets;
   std::unique_ptr<TicketMessage> arrived;
@@ -102,7 +101,6 @@ struct Life : Branch {
   void suspend(std::coroutine_handle<> frame, const WaitOptions& options) {
     Branch& branch = *running;
     branch.waiting = frame;
-    branch.waiting_frame = braces::running_frame;
     branch.ticket = options.ticket;
     branch.more_tickets = options.more_tickets;
     branch.holds = options.holds;
@@ -169,7 +167,6 @@ struct Life : Branch {
   void run_children();
   void resume(Branch& branch) {
     running = &branch;
-    braces::running_frame = branch.waiting_frame;
     std::exchange(branch.waiting, nullptr).resume();
   }
   std::unique_ptr<ChildIndex> index_;  // Created on demand, because most agents have only the root branch.

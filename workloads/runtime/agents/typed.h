@@ -29,7 +29,6 @@
 #include <utility>
 #include <vector>
 
-#include "workloads/runtime/agents/gcc12_workaround.h"
 
 namespace workloads::agents {
 
@@ -39,9 +38,6 @@ concept Typed = std::is_class_v<T> && std::is_aggregate_v<T> && !std::is_convert
 // Serialises a value as a message.
 template <Typed T>
 std::string pack(const T& value);
-// Serialises a temporary, which may be part of a co_await expression (gcc12_workaround.h).
-template <Typed T>
-std::string pack(T&& value);
 // Parses a message or saved state. Returns nothing if it has a different type, or is damaged.
 template <Typed T>
 inline std::optional<T> unpack(std::string_view bytes);
@@ -415,23 +411,6 @@ bool read(std::string_view& bytes, T& value) {
   return true;
 }
 
-// Applies the g++ 12 workaround (gcc12_workaround.h) to each member of a temporary inside a co_await.
-template <class T>
-void own(T& value) {
-  if constexpr (is_array<T>) {
-    for (auto& each : value) own(each);
-  } else if constexpr (is_a<T, std::optional>) {
-    if (value) own(*value);
-  } else if constexpr (is_a<T, std::pair>) {
-    own(value.first);
-    own(value.second);
-  } else if constexpr (std::is_same_v<T, std::string> || is_a<T, std::vector> || Map<T>) {
-    braces::own(value);
-  } else if constexpr (Typed<std::remove_const_t<T>>) {
-    with_members(value, [](auto&... each) { (own(each), ...); });
-  }
-}
-
 // Throws StateMismatch, with a message that names the source and the requested type.
 [[noreturn]] void throw_state_mismatch(std::string_view kind, std::string_view name, std::string_view type);
 
@@ -440,12 +419,6 @@ void own(T& value) {
 template <Typed T>
 std::string pack(const T& value) {
   return typed::tagged_bytes(value);
-}
-
-template <Typed T>
-std::string pack(T&& value) {
-  if (braces::is_in_frame(&value)) typed::own(const_cast<std::remove_const_t<T>&>(value));
-  return pack(std::as_const(value));
 }
 
 // A call would return a small optional through memory, which stalls the caller's first read.

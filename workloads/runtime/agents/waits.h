@@ -63,33 +63,19 @@ struct NextMessage : Interruptible {
   Message take_unread_or_none() const;
 };
 
-// The awaitable of Context::ask(). It owns the question until it's awaited.
+// The awaitable of Context::ask(). It owns the question until it's awaited, and cancelled code never sends it.
 struct Answer : CancellableWait {
   Answer(Context& context, std::uint64_t number, Duration time, std::unique_ptr<Question> request)
       : CancellableWait(context, number, time), question(std::move(request)) {}
-  Answer(Answer&& other) noexcept : CancellableWait(other) {
-    other.own();
-    question = std::move(other.question);
-  }
-  // Returns true if the code is already cancelled. In that case, the question is never sent.
-  bool await_ready() noexcept {
-    own();
-    return CancellableWait::await_ready();
-  }
+  Answer(Answer&&) noexcept = default;
   // Registers the wait, and sends the question.
   void await_suspend(std::coroutine_handle<> frame);
   // Returns the answer, or an empty Message.
   Message await_resume() const;
   // Sends the question.
   void begin();
-  // Takes ownership of the question from the original, if g++ 12 made this object as a bitwise copy
-  // (gcc12_workaround.h).
-  void own() noexcept {
-    if (Answer* original = place.original_of(this)) (void)original->question.release();
-  }
 
   std::unique_ptr<Question> question;
-  braces::Place place;
 };
 
 // The awaitable of Context::ended().

@@ -72,11 +72,9 @@ class Conversation {
   // if a limit is reached, std::logic_error if a different question was saved at this position, or std::runtime_error
   // if another process is using the record. After an error, asking the same question again continues where it stopped.
   Task<std::string> ask(std::string question) {
-    braces::own(question);
     return answer(std::move(question), limits());
   }
   Task<std::string> ask(std::string question, Limits limits) {
-    braces::own(question);
     return answer(std::move(question), limits);
   }
   // Skips to the end of a saved conversation, so that it can be continued without repeating its questions. If the last

@@ -56,11 +56,6 @@ Task<HttpResponse> fetch(Context& self, const Url& url, Duration timeout) {
   request.url = url;
   return fetch_from(self, std::move(request), timeout);
 }
-#if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
-// g++ 12 destroys a braced temporary inside a co_await twice. Its error message quotes the next line, whose comment
-// shows what to write instead.
-Task<HttpResponse> fetch(Context&, HttpRequest&&, Duration) = delete;  // before it: const HttpRequest request{...};
-#endif
 
 // Returns whether the URL's host is the local machine.
 bool is_loopback_url(const std::string& url);

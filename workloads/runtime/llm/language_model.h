@@ -136,10 +136,6 @@ class LanguageModel {
   Task<Completion> ask(Context& self, const Prompt& prompt, Duration timeout, Hear on_text = {}) const {
     return begin(self, prompt, timeout, std::move(on_text), false);
   }
-#if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
-  // g++ 12 can't compile a braced list inside a co_await. Its error quotes the next line, which shows the alternative.
-  Task<Completion> ask(Context&, Prompt&&, Duration, Hear = {}) const = delete;  // before it: const Prompt prompt{...};
-#endif
   CacheStats saved() const;
 
  private:

@@ -69,7 +69,6 @@ class Remote {
   // not be stored. It may give up before `timeout`: the server detects duplicates for only two minutes, so a later
   // attempt could store the message twice. If the call is cancelled while it waits, the message may still be stored.
   Task<> post(Context& self, std::string journal, std::string body, Duration timeout) const {
-    braces::own(body);
     return write(self, std::move(journal), std::move(body), timeout);
   }
   template <class T>
@@ -121,7 +120,6 @@ class Journal {
   // Superseded, or RemoteError if the server doesn't confirm in time. In that case, the state may or may not have been
   // saved, and the journal must be opened again. Saving is never cancelled, so a dismissed agent can still save.
   Task<> save(Context& self, std::string state, Duration timeout = std::chrono::seconds{5}) {
-    braces::own(state);
     return write(self, std::move(state), timeout);
   }
   template <class T>

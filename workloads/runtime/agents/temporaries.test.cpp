@@ -1,7 +1,5 @@
 // Tests temporaries inside co_await expressions, especially braced ones, on every compiler. They catch more under
 // sanitizers.
-#include "workloads/runtime/agents/gcc12_workaround.h"
-
 #include <gmock/gmock.h>
 
 #include <map>
@@ -62,7 +60,7 @@ Task<Order> look_up(Context& self, Address shop, int count) {
   co_return answer.as<Order>().value_or(Order{});
 }
 
-TEST(Braces, WorkInAsk) {
+TEST(Temporaries, WorkInAsk) {
   System system;
   std::vector<Order> received;
   system.spawn([&](Context& self) -> Agent {
@@ -104,28 +102,8 @@ TEST(Braces, WorkInAsk) {
   }
 }
 
-#if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
-// A new coroutine frame may still contain copies that an earlier coroutine left there.
-TEST(Braces, IgnoreStaleCopiesFromAnEarlierCoroutine) {
-  constexpr std::size_t size = sizeof(std::string);
-  alignas(std::max_align_t) std::byte memory[braces::head_bytes + 3 * size];
-  auto* const frame = static_cast<std::byte*>(braces::begin_frame(memory, 3 * size));
-  auto* const copy = reinterpret_cast<std::string*>(frame);
-  auto* const original = new (frame + size) std::string("short");
-  auto* const stale = reinterpret_cast<std::string*>(frame + 2 * size);
-  std::memcpy(frame, frame + size, size);
-  std::memcpy(frame + 2 * size, frame + size, size);
-  braces::running_frame = frame;
-  braces::own(*copy);
-  braces::running_frame = nullptr;
-  EXPECT_EQ(*copy, "short");
-  EXPECT_TRUE(braces::holds_text(copy, *copy)) << "else its destructor frees what is no allocation";
-  EXPECT_EQ(*original, "");
-  EXPECT_EQ(*stale, "");
-}
-#endif
 
-TEST(Braces, WorkInSaveAndSpawn) {
+TEST(Temporaries, WorkInSaveAndSpawn) {
   const workloads::TemporaryFolder folder;
   std::vector<std::string> names;
   {
