@@ -83,7 +83,7 @@ void print_text(const Backfilled& filled, bool is_timed) {
   if (!rows.empty()) fmt::print("{}\n", table({{"commit"}, {"date"}, {"session", true}, {"subject"}}, rows));
   fmt::print("{} measured, {} skipped (measured before), {} failed\n",
              number_of(measured + !filled.start.empty(), "commit"), filled.known, rows.size() - measured);
-  if (!filled.start.empty()) fmt::print("that includes {}, where the range starts\n", short_commit(filled.start));
+  if (!filled.start.empty()) fmt::print("that includes {}, the start of the range\n", short_commit(filled.start));
   for_each_step(filled, [&](const ComparisonResult& step, const Verdict& verdict, std::optional<Cause> cause) {
     fmt::print("{}", step_line(filled, step, verdict));
     if (!cause) return;

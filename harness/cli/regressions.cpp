@@ -46,9 +46,8 @@ struct Options {
 };
 
 std::string shown_note(const Regression& r) {
-  if (r.state != RegressionState::acknowledged || r.reason.empty() || r.note == r.reason) return r.note;
-  const std::string acceptance = "accepted: " + r.reason;
-  return r.note.empty() || r.note == acceptance ? acceptance : acceptance + "; " + r.note;
+  const bool has_reason = r.state == RegressionState::acknowledged && !r.reason.empty();
+  return has_reason && r.note.empty() ? "accepted: " + r.reason : r.note;
 }
 
 Series series_of(const Regression& r, const std::vector<StoredSeries>& all) {

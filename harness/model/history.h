@@ -93,7 +93,7 @@ struct Regression {
   Word<ChangeKind> kind = {};  // step or drift: why `trend` opened it, from its first event
   // Not stored, because they follow from the branch and the events:
   std::string reason = {};   // why it's accepted, if it is
-  std::string culprit = {};  // the commit that `bisect` found, or ""
+  std::string culprit = {};  // the commit that a gate or `bisect` found, or ""
 };
 
 struct RegressionEvent {

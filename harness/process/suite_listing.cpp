@@ -141,7 +141,7 @@ Listing own_listing(const SuiteSpec& suite, const std::vector<std::string>& lane
   if (suite.kind != SuiteKind::benchmark) return list_adapted(suite);
   const RemovedFile out;
   Command command = command_to_start(suite, lane_arguments);
-  // Newer versions list in the format that they print in. Only who has the flag is given it.
+  // Newer versions list in the format that they print in. Only a version that has the flag gets it.
   const bool has_format = std::any_of(suite.command.begin(), suite.command.end(), [](const std::string& argument) {
     return argument.starts_with("--benchmark_format=");
   });

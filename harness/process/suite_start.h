@@ -1,4 +1,4 @@
-// What listing a suite and launching it have in common.
+// The steps that listing a suite and launching it have in common.
 #pragma once
 
 #include <cstdint>

@@ -43,7 +43,7 @@ class TargetRounds {
   };
   struct ExtraTime {
     double begin_s, end_s;
-    double allowance_s = 0;  // what each undecided quantity may have used so far
+    double allowance_s = 0;  // the time that each undecided quantity may have used so far
   };
 
   Quantity& quantity_for(const RoundRequest& request);

@@ -1,4 +1,4 @@
-// Where a project keeps the files that accept slowdowns (config/accepted_file.h), relative to its bench.toml.
+// The folder of the files that accept slowdowns (config/accepted_file.h), relative to bench.toml.
 #pragma once
 
 namespace harness {

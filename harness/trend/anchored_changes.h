@@ -17,7 +17,7 @@ namespace trend {
 std::optional<double> anchored_noise(const harness::AnchoredLine& line);
 
 // Returns the confirmed steps, and whatever else find_changes() or a straight line finds once they're taken out.
-// A point that repeats an earlier one is no evidence, and no step is smaller than the points' intervals can tell.
+// A point that repeats an earlier one doesn't count as evidence, and a step has to exceed the points' intervals.
 std::vector<Change> find_anchored_changes(std::span<const double> values, const harness::AnchoredLine& line);
 
 // Returns the cause that was found when the change was confirmed.

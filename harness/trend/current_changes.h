@@ -41,7 +41,7 @@ struct Block {
   std::string commit_before, commit_after;  // the culprit is in (before, after]; "" if unknown
   std::vector<CurrentChange> entries;
   bool is_accepted = false;
-  std::string culprit = {};  // the commit that `bisect` found in that range, or ""
+  std::string culprit = {};  // the commit that a gate or `bisect` found in that range, or ""
 };
 
 // Whether the change lasts, and reaches the tolerance of its history.
