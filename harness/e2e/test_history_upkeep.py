@@ -77,6 +77,11 @@ def test_other_clones_read_the_branch_despite_a_bad_file(slower, tmp_path):
     assert "swarmperf-history:refs/remotes" in advice.out + advice.err
 
 
+def test_a_refused_record_is_named_as_it_is_spelled(project):
+    project.write(a_dot_json=json.dumps({"größe": {"latency": {"value": "fast"}}}))
+    assert "'größe'" in project.call("import", "a.json").err
+
+
 def test_bencher_entries_with_equal_parameters_are_merged(project):
     project.write(a_dot_json=json.dumps({"parse": [{"measures": {name: {"value": 7}}} for name in ("latency", "file-size")]}))
     project.call("import", "a.json")

@@ -7,6 +7,7 @@
 
 #include "harness/formats/format.h"
 #include "harness/formats/limits.h"
+#include "harness/text/printable_text.h"
 
 namespace harness {
 namespace {
@@ -108,9 +109,7 @@ std::string exported_json(const json& document) {
 
 std::string at_record(std::size_t number, const std::string& name) {
   constexpr std::size_t longest = 60;
-  std::string shown;
-  for (const char c : name.substr(0, longest)) shown += c >= 32 && c < 127 ? c : '?';
-  return fmt::format("record {} ('{}{}'): ", number, shown, name.size() > longest ? "..." : "");
+  return fmt::format("record {} ('{}{}'): ", number, visible(name.substr(0, longest)), name.size() > longest ? "..." : "");
 }
 
 }  // namespace harness
