@@ -82,6 +82,14 @@ def test_a_refused_record_is_named_as_it_is_spelled(project):
     assert "'größe'" in project.call("import", "a.json").err
 
 
+def test_a_run_of_fifty_benchmarks_takes_little_room_on_the_branch(project, tmp_path):
+    project.write(a_dot_json=json.dumps({f"parse/{size}": {"latency": {"value": size}} for size in range(1, 51)}))
+    project.call("import", "a.json")
+    project.call("export", "--format", "history", "--out", str(tmp_path / "results"))
+    (file,) = (tmp_path / "results").rglob("*.db")
+    assert file.stat().st_size < 16 * 1024
+
+
 def test_bencher_entries_with_equal_parameters_are_merged(project):
     project.write(a_dot_json=json.dumps({"parse": [{"measures": {name: {"value": 7}}} for name in ("latency", "file-size")]}))
     project.call("import", "a.json")

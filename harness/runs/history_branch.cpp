@@ -193,14 +193,13 @@ bool merge_history_branch(const std::string& db, const HistoryNote& say) {
 std::size_t write_new_run_files(const std::string& db, const std::string& results) {
   const std::string folder = fs::path(results) / folder_in_branch();
   const std::map<std::string, std::string> in_branch = files_in_branch();
-  std::size_t written = 0;
-  for (const RunFile& file : run_files_of(open_sqlite(db, Access::read)->sessions())) {
+  std::vector<RunFile> files = run_files_of(open_sqlite(db, Access::read)->sessions());
+  std::erase_if(files, [&](const RunFile& file) {
     std::error_code ignored;
-    if (in_branch.contains(file.name) || fs::exists(fs::path(folder) / file.name, ignored)) continue;
-    write_run_file(db, file, folder);
-    ++written;
-  }
-  return written;
+    return in_branch.contains(file.name) || fs::exists(fs::path(folder) / file.name, ignored);
+  });
+  write_run_files(db, files, folder);
+  return files.size();
 }
 
 }  // namespace harness

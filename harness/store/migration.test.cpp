@@ -9,6 +9,7 @@
 
 #include "harness/store/journal.h"
 #include "harness/store/maintenance.h"
+#include "harness/store/run_file_merge.h"
 #include "harness/store/schema.h"
 #include "harness/store/store.h"
 #include "harness/support/error.h"
@@ -232,6 +233,23 @@ TEST_F(OldFile, ThatIsReadOnlyIsReadFromACopy) {
   EXPECT_EQ(copied, 1);
   EXPECT_EQ(version(path_), 1);
   EXPECT_FALSE(fs::exists(copy_));
+}
+
+TEST_F(OldFile, OfABranchIsReadWithOrWithoutItsWholeSchema) {
+  const std::string bare = folder_.path + "/bare.db";
+  {
+    SQLite::Database db(bare, SQLite::OPEN_READWRITE | SQLite::OPEN_CREATE);
+    db.exec(fmt::format("PRAGMA application_id = {}; PRAGMA user_version = 1; ATTACH '{}' AS old", application_id, path_));
+    for (const char* table : {"machine", "build", "session", "arm", "series", "launch", "sample", "verdict", "finding"})
+      db.exec(fmt::format("CREATE TABLE {0} AS SELECT * FROM old.{0}", table));
+  }
+  for (const std::string& file : {bare, path_}) {
+    RunFileMerge(file + ".joined").add(file);
+    const auto joined = open_sqlite(file + ".joined", Access::read);
+    EXPECT_EQ(joined->launches(1).size(), 2U) << file;
+    ASSERT_EQ(joined->verdicts(1).size(), 1U) << file;
+    EXPECT_EQ(joined->verdicts(1)[0].change, 0.69) << file;
+  }
 }
 
 TEST_F(OldFile, IsLikeANewOneAfterwards) {

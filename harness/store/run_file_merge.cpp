@@ -5,6 +5,7 @@
 #include "harness/store/attached_merge.h"
 #include "harness/store/schema.h"
 #include "harness/support/error.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {
@@ -22,9 +23,35 @@ void refuse_foreign_schema(SQLite::Database& database) {
   }
 }
 
-bool has_current_schema(SQLite::Database& database) {
-  return database.execAndGet("PRAGMA other.application_id").getInt() == application_id &&
-         database.execAndGet("PRAGMA other.user_version").getInt() == int(schemas.size());
+std::size_t schema_version(SQLite::Database& database) {
+  if (database.execAndGet("PRAGMA other.application_id").getInt() != application_id)
+    throw Error(Exit::store, "it isn't a swarmperf database");
+  const std::size_t version = database.execAndGet("PRAGMA other.user_version").getUInt();
+  if (version > schemas.size())
+    throw Error(Exit::store, fmt::format("its schema is version {}, this swarmperf knows {}; use a newer swarmperf",
+                                         version, schemas.size()));
+  return version;
+}
+
+// A migration needs the whole schema, which a run file lacks. This copies the rows of `file` into a new database of
+// their version, and migrates that.
+void copy_and_migrate(const std::string& file, std::size_t version, const std::string& copy) {
+  SQLite::Database whole(copy, SQLite::OPEN_READWRITE | SQLite::OPEN_CREATE);
+  whole.exec("PRAGMA synchronous = OFF; PRAGMA journal_mode = MEMORY");
+  for (const char* schema : schemas.first(version)) whole.exec(schema);
+  SQLite::Statement attach(whole, "ATTACH DATABASE ? AS other");
+  bound(attach, file).exec();
+  // Generated columns can't be written, and table_info leaves them out.
+  SQLite::Statement tables(whole, R"(
+    SELECT t.name, group_concat('[' || c.name || ']') FROM main.sqlite_master t, pragma_table_info(t.name, 'main') c
+    WHERE t.type = 'table' AND t.name IN (SELECT name FROM other.sqlite_master) GROUP BY t.name)");
+  std::string copy_rows;
+  while (tables.executeStep()) {
+    copy_rows += fmt::format("INSERT INTO main.{0}({1}) SELECT {1} FROM other.{0};", text(tables.getColumn(0)),
+                             text(tables.getColumn(1)));
+  }
+  whole.exec(copy_rows + "DETACH DATABASE other");
+  for (const char* schema : schemas.subspan(version)) whole.exec(schema);
 }
 
 }  // namespace
@@ -39,13 +66,17 @@ RunFileMerge::RunFileMerge(const std::string& path) : joined_(path, Access::writ
 }
 
 void RunFileMerge::add(const std::string& file) try {
+  std::size_t version = 0;
   {
     const AttachedDatabase attached(joined_, file);
     refuse_foreign_schema(joined_.database());
-    if (has_current_schema(joined_.database())) return void(merge_attached(joined_, MergedRows::run_file));
+    version = schema_version(joined_.database());
+    if (version == schemas.size()) return void(merge_attached(joined_, MergedRows::run_file));
   }
-  Connection(file, Access::read);  // This migrates an older schema, and refuses anything else.
-  const AttachedDatabase attached(joined_, file);
+  const TemporaryFolder folder;
+  const std::string migrated = folder.path + "/migrated.db";
+  copy_and_migrate(file, version, migrated);
+  const AttachedDatabase attached(joined_, migrated);
   merge_attached(joined_, MergedRows::run_file);
 } catch (const SQLite::Exception& error) {
   throw Error(Exit::store, error.what());

@@ -11,9 +11,9 @@
 
 #include "harness/store/connection.h"
 #include "harness/store/readable_file.h"
+#include "harness/store/schema.h"
 #include "harness/store/thinning.h"
 #include "harness/support/error.h"
-#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {
@@ -42,6 +42,23 @@ constexpr const char* copy_rows = R"(
   INSERT INTO series SELECT * FROM other.series
     WHERE id IN (SELECT series FROM sample UNION SELECT series FROM thinned UNION SELECT series FROM verdict);
 )";
+
+// Moves all rows of the scratch database into a new file.
+void move_rows_into(Connection& scratch, const fs::path& file) {
+  static const std::string move_rows = [] {
+    std::string sql = fmt::format(
+        "PRAGMA run.page_size = 512; PRAGMA run.journal_mode = OFF; PRAGMA run.synchronous = OFF; BEGIN; "
+        "PRAGMA run.application_id = {}; PRAGMA run.user_version = {};",
+        application_id, schemas.size());
+    for (const char* table : {"machine", "build", "session", "code_identity", "arm", "launch", "sample", "thinned",
+                              "verdict", "finding", "series"})
+      sql += fmt::format("CREATE TABLE run.{0} AS SELECT * FROM main.{0}; DELETE FROM main.{0};", table);
+    return sql + "COMMIT; DETACH DATABASE run";
+  }();
+  fs::remove(file);
+  scratch.run("ATTACH DATABASE ? AS run", file.string());
+  scratch.database().exec(move_rows);
+}
 
 }  // namespace
 
@@ -73,25 +90,25 @@ std::string uuid_in(const std::string& name) {
   return name.substr(dash + 1, name.size() - ending.size() - dash - 1);
 }
 
-void write_run_file(const std::string& from, const RunFile& file, const std::string& folder) try {
-  const TemporaryFolder temporary;
-  Connection c(temporary.path + "/run.db", Access::write);
-  c.guarded([&] {
-    c.database().exec("PRAGMA synchronous = OFF; PRAGMA foreign_keys = OFF");
-    c.run("ATTACH DATABASE ? AS other", readable_file(from));
-    SQLite::Transaction transaction(c.database());
-    c.database().exec(fmt::format(copy_rows, fmt::format("{}", fmt::join(file.sessions, ",")), file.sessions[0],
-                                  columns<Verdict>(), columns<Acceptance>()));
-    thin_session(c, file.sessions[0]);
+void write_run_files(const std::string& from, std::span<const RunFile> files, const std::string& folder) try {
+  Connection scratch(":memory:", Access::write);
+  scratch.database().exec("PRAGMA foreign_keys = OFF");
+  scratch.run("ATTACH DATABASE ? AS other", readable_file(from));
+  for (const RunFile& file : files) {
+    SQLite::Transaction transaction(scratch.database());
+    scratch.database().exec(fmt::format(copy_rows, fmt::format("{}", fmt::join(file.sessions, ",")), file.sessions[0],
+                                        columns<Verdict>(), columns<Acceptance>()));
+    thin_session(scratch, file.sessions[0]);
     transaction.commit();
-    // Most tables are empty, and each takes a page.
-    c.database().exec("DETACH DATABASE other; PRAGMA page_size = 1024");
-    c.run("VACUUM INTO ?", temporary.path + "/small.db");
-  });
-  const fs::path path = fs::path(folder) / file.name, unfinished = path.string() + ".part";
-  fs::create_directories(path.parent_path());
-  fs::copy_file(temporary.path + "/small.db", unfinished, fs::copy_options::overwrite_existing);
-  fs::rename(unfinished, path);
+    const fs::path path = fs::absolute(folder) / file.name, unfinished = path.string() + ".part";
+    fs::create_directories(path.parent_path());
+    move_rows_into(scratch, unfinished);
+    fs::rename(unfinished, path);
+  }
+} catch (const SQLite::Exception& error) {
+  throw Error(Exit::store, fmt::format("cannot write the runs of {} into {}: {}; check the database with `swarmperf db "
+                                       "check`, or name another folder",
+                                       from, folder, error.what()));
 } catch (const fs::filesystem_error& error) {
   throw Error(Exit::store,
               fmt::format("cannot write into {}: {}; name another folder", folder, error.code().message()));

@@ -1,5 +1,6 @@
 // Stores a history as small databases that never change, one for each run with its comparisons, so that git can keep
-// them. They have each process's median, the verdicts, and the hashes of the code.
+// them. They have each process's median, the verdicts, and the hashes of the code. A whole schema would be most of such
+// a file, so it only has the tables of a run, without indexes and constraints.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +23,7 @@ std::vector<RunFile> run_files_of(std::span<const Session> sessions);
 // Returns the UUID in a file's name, or "" if it's the name of something else.
 std::string uuid_in(const std::string& name);
 
-// Writes the file below `folder`, with the sessions of the database `from`.
-void write_run_file(const std::string& from, const RunFile& file, const std::string& folder);
+// Writes the files below `folder`, with the sessions of the database `from`.
+void write_run_files(const std::string& from, std::span<const RunFile> files, const std::string& folder);
 
 }  // namespace harness
