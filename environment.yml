@@ -1,4 +1,4 @@
-# The newest supported tools and libraries. scripts/setup creates this environment if something is missing and it can't use apt.
+# The newest supported tools and libraries. scripts/setup creates this environment if the system's tools are too old, or it can't use apt.
 # conda-forge has no Chromium, NATS or pmccabe, so the benchmarks and tests that need them are left out, unless the system has them.
 name: swarmperf
 channels:
@@ -8,7 +8,7 @@ dependencies:
   # compilers and build tools
   - binutils=2
   - ccache=4
-  - cmake=4
+  - cmake=4.4
   - gcc=16
   - gxx=16
   - lld=21
@@ -48,22 +48,12 @@ dependencies:
   # tests
   - clang-format-14=14.0.6
   - curl=8
-  - flake8=7
   - gmock=1
   - gtest=1
-  - hypothesis=6
   - libjemalloc=5
-  - matplotlib-base=3
-  - mypy=1
-  - pip=26
   - procps-ng=4
-  - pytest=9
-  - pytest-benchmark=5
-  - pytest-xdist=3
-  - python=3.14
-  - pyyaml=6
+  - python=3.15
   - rsync=3
-  - scipy=1
   - shellcheck=0.11
   - valgrind=3
   - xz=5

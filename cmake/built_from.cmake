@@ -2,7 +2,7 @@
 #   cmake -D SOURCE=<clone> -D FILE=<file> -P built_from.cmake
 # An address that only this machine knows, such as a path, is none. The commit is the newest one of HEAD that origin has: another
 # can't be fetched from there. It's also the reason why a local commit doesn't compile anything again.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 function(ask variable)
   execute_process(COMMAND git -C ${SOURCE} ${ARGN} OUTPUT_VARIABLE answer ERROR_QUIET OUTPUT_STRIP_TRAILING_WHITESPACE)
   set(${variable} "${answer}" PARENT_SCOPE)

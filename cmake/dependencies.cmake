@@ -1,7 +1,7 @@
 # Finds the libraries of other projects. One that's missing or too old stops the configuration, with its name.
 include_guard()
 
-# The oldest supported versions are those of Debian 12.
+# The oldest supported libraries are those of Debian 12, whose Emscripten has clang 14.
 set(oldest_benchmark 1.7)
 set(oldest_CLI11 2.1)
 set(oldest_Eigen3 3.4)
@@ -10,7 +10,7 @@ set(oldest_nlohmann_json 3.11)
 set(oldest_pugixml 1.13)
 set(oldest_tomlplusplus 3.3)
 set(oldest_xsimd 8.1)
-set(oldest_GNU 12)
+set(oldest_GNU 16)
 set(oldest_Clang 14)
 # These libraries have no CMake package on some systems, so we look for a header and the library itself.
 set(header_of_archive archive_entry.h)

@@ -279,7 +279,7 @@ foreach(edited edited:10 registered:6)
   foreach(edit RANGE ${last_edit})
     set(object ${CMAKE_CURRENT_BINARY_DIR}/${source}-${edit}.o)
     add_custom_command(OUTPUT ${object} DEPENDS impact/fixture/${source}.cpp
-      COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -O2 ${no_guessed_calls} -ffunction-sections -fdata-sections -DEDIT=${edit} -c
+      COMMAND ${CMAKE_CXX_COMPILER} -std=c++23 -O2 ${no_guessed_calls} -ffunction-sections -fdata-sections -DEDIT=${edit} -c
               ${CMAKE_CURRENT_SOURCE_DIR}/impact/fixture/${source}.cpp -o ${object})
     list(APPEND edited_objects ${object})
   endforeach()

@@ -47,7 +47,7 @@ FILES = {
     "deb": ("swarmperf_*_{debian}.deb", "Debian and Ubuntu"),
     "wheel": ("*_{uname}.whl", "pip"),
     "program": ("swarmperf-linux-{node}-*.tgz", "npm"),
-    "dev": ("libswarmperf-dev_*_{debian}.deb", "headers, libraries and a CMake package, for g++ 12 or newer and glibc 2.36"),
+    "dev": ("libswarmperf-dev_*_{debian}.deb", "headers, libraries and a CMake package, for g++ 16 or newer and glibc 2.36"),
 }
 
 

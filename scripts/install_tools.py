@@ -26,13 +26,16 @@ class Tool:
     replaces: str = ""  # The tool isn't needed if the system has this program.
 
 
-PIP = [[sys.executable, "-m", "venv", "venv"], ["venv/bin/python", "-m", "pip", "install", "--quiet", "--requirement", "requirements.txt"]]
+# The script may itself run in the environment that it replaces.
+PYTHON = str(Path(sys.base_prefix, "bin/python3"))
+PIP = [[PYTHON, "-m", "venv", "venv"], ["venv/bin/python", "-m", "pip", "install", "--quiet", "--requirement", "requirements.txt"]]
 MAVEN = ["mvn", "--quiet", "--batch-mode", "org.apache.maven.plugins:maven-dependency-plugin:3.7.0:copy-dependencies", "-DoutputDirectory=lib",
          "-Dmdep.stripVersion=true"]
 TOOLS = [
     Tool("crates", [["cargo", "vendor", "--quiet"]]),
     Tool("jmh", [MAVEN]),
-    # scripts/environment.sh adds this tool's bin/ to PATH.
+    # scripts/environment.sh adds these two to PATH.
+    Tool("python", PIP, is_extended=False),
     Tool("clang-format", [*PIP, ["mkdir", "bin"], ["ln", "-s", "../venv/bin/clang-format", "bin/clang-format-14"]], is_extended=False, is_optional=True,
          replaces="clang-format-14"),
     Tool("asv", PIP),

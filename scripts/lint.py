@@ -30,10 +30,9 @@ ROOT = Path(__file__).resolve().parent.parent
 SINCE = "af2430b"
 CHECKS = ("-*,bugprone-*,-bugprone-easily-swappable-parameters,-bugprone-narrowing-conversions,-bugprone-exception-escape,"
           "-bugprone-implicit-widening-of-multiplication-result,performance-*,-performance-enum-size")
-CLANG_TIDY = "clang-tidy-14", "--quiet", "-p", "build/release/lint", "--warnings-as-errors=*", f"--checks={CHECKS}", "--extra-arg=-Wno-everything"
-# Asio doesn't notice clang 14's coroutines, and SIMDe has to imitate SSE as it does on arm64.
-HEADER_FLAGS = ("-std=c++20", '-DSWARMPERF_VERSION="0"', "-DASIO_HAS_CO_AWAIT", "-DASIO_HAS_STD_COROUTINE", "-DSIMDE_NO_NATIVE",
-                "-DSIMDE_NO_CHECK_IMMEDIATE_CONSTANT")
+CLANG_TIDY = "clang-tidy-22", "--quiet", "-p", "build/release/lint", "--warnings-as-errors=*", f"--checks={CHECKS}", "--extra-arg=-Wno-everything"
+# SIMDe has to imitate SSE as it does on arm64.
+HEADER_FLAGS = ("-std=c++23", '-DSWARMPERF_VERSION="0"', "-DSIMDE_NO_NATIVE", "-DSIMDE_NO_CHECK_IMMEDIATE_CONSTANT")
 # These headers define the same names as others, so they're read one by one: those of sample projects, and the stand-in for SSE.
 LONE_HEADER = re.compile(r"ci/|docs/|kernels/isa/sse_on_neon\.h")
 # These files are input for other tools, whose headers and packages aren't here.
@@ -41,7 +40,7 @@ FOREIGN = re.compile(r"harness/e2e/forms/.*/|fuzz/seeds/")
 GO_OVERLAY = "harness/languages/go/overlay"  # swarmperf adds these files to Go's package "testing".
 JMH = "build/test-tools/jmh/lib"
 # The tests work without these programs, so their checkers are skipped if they're missing.
-OPTIONAL = {"clang-tidy": ["clang-tidy-14"], "gofmt": ["gofmt"], "go vet": ["go"], "javac": ["javac", "mvn"]}
+OPTIONAL = {"clang-tidy": ["clang-tidy-22"], "gofmt": ["gofmt"], "go vet": ["go"], "javac": ["javac", "mvn"]}
 MAX_TIDY_FILES = 20  # The weekly job checks all.
 ESLINT_CACHE = "--cache", "--cache-strategy=content", "--cache-location=build/eslint/"
 FLAKE8 = "--max-line-length=160", "--extend-ignore=E731,W503"

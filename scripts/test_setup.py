@@ -10,7 +10,7 @@ import pytest
 
 SCRIPTS = Path(__file__).resolve().parent
 PACKAGES = [line.split()[0] for line in (SCRIPTS / "packages.txt").read_text().splitlines() if line[:1].isalpha()]
-UTILITIES = "awk bash cat cmp cp dirname env find grep head ls mkdir mktemp mv rm sed".split()
+UTILITIES = "awk bash cat cmp cp dirname env find grep head ls mkdir mktemp mv rm sed sort".split()
 
 
 @pytest.fixture
@@ -29,12 +29,10 @@ def machine(tmp_path):
     says(tmp_path, "sudo", "exit 1")
     for name in "cmake", "ninja", "c++":
         says(tmp_path, name, "exit 1")  # The compiler finds no header.
-    says(tmp_path, "node", "echo v20.1.0")
+    says(tmp_path, "node", "echo v26.1.0")
     says(tmp_path, "npm", "echo npm \"$@\" >> called; mkdir -p node_modules")
     says(tmp_path, "apt-get", '[[ $1 == indextargets ]] || echo apt-get "$@" >> called')
-    says(tmp_path, "python", '[[ $1 != -c ]] && echo "$@" >> tools')
-    (tmp_path / "scripts/find_python").write_text("#!/bin/sh\necho python\n")
-    (tmp_path / "scripts/find_python").chmod(0o755)
+    says(tmp_path, "python3", '[[ $1 == --version ]] && echo Python 3.15.1 || echo "$@" >> tools')
     return tmp_path
 
 
@@ -106,7 +104,7 @@ def test_an_optional_package_that_the_release_lacks_is_left_out_without_the_netw
 
 
 def test_optional_packages_stop_nobody(machine):
-    lacks(machine, "chromium", "nats-server", "libnats-dev", "libopenblas-pthread-dev", "clang-format-14", "clang-tidy-14")
+    lacks(machine, "chromium", "nats-server", "libnats-dev", "libopenblas-pthread-dev", "clang-format-14", "clang-tidy-22")
     has_conda(machine)
     for arguments in [], ["bench"], ["--check", "gate"]:
         done, called = run_setup(machine, *arguments)
@@ -221,7 +219,7 @@ def test_packages_need_no_browser(machine):
 def test_the_benchmarks_need_no_tests_or_linters(machine):
     wanted = installed_for(machine, "bench")
     assert {"ccache", "libsodium-dev", "emscripten", "chromium", "libeigen3-dev", "libopenblas-pthread-dev", "nats-server"} <= wanted
-    assert not {"libgtest-dev", "clang-tidy-14", "mypy", "python3-pytest", "python3-scipy", "valgrind", "fish", "zsh"} & wanted
+    assert not {"libgtest-dev", "clang-tidy-22", "shellcheck", "valgrind", "fish", "zsh"} & wanted
 
 
 def test_the_program_and_the_benchmarks_get_only_their_own_npm_packages_and_the_tests_all(machine):
@@ -300,10 +298,16 @@ def test_a_failed_installation_is_not_passed_over(machine):
     assert [run_setup(machine, **ci)[0].returncode for ci in ({}, {"CI": "true"})] == [0, 2], "CI must not skip the browser's tests"
 
 
-def test_an_old_node_is_refused_by_name(machine):
-    says(machine, "node", "echo v16.20.2")
-    done, _ = run_setup(machine)
-    assert done.returncode == 2 and "node v16.20.2" in done.stderr and "Node 18 or newer" in done.stderr
+@pytest.mark.parametrize("program, output, line", [
+    ("node", "v20.20.2", "node is version 20.20.2, and has to be 26"), ("c++", "12.2.0", "c++ is version 12.2.0, and has to be 16"),
+    ("cmake", "cmake version 3.25.1", "cmake is version 3.25.1, and has to be 4.4"), ("python3", "Python 3.9.2", "python3 is version 3.9.2, and has to be 3.15")])
+def test_an_old_tool_is_named_or_replaced_by_the_environment(machine, program, output, line):
+    current = shutil.move(machine / "bin" / program, machine / "current")
+    says(machine, program, f"echo {output}")
+    done, called = run_setup(machine)
+    assert (done.returncode, called) == (2, []) and line in done.stderr
+    says(machine, "micromamba", f'mkdir -p "$5/bin"; cp "{current}" "$5/bin/{program}"')
+    assert run_setup(machine)[0].returncode == 0
 
 
 def test_npm_packages_follow_the_lock_file(machine):
@@ -327,8 +331,3 @@ def test_find_python_names_what_it_tried():
     environment = {**os.environ, "SWARMPERF_PYTHON": "/bin/false"}
     done = subprocess.run([SCRIPTS / "find_python"], env=environment, capture_output=True, text=True)
     assert done.returncode == 2 and "/bin/false" in done.stderr and done.stdout == ""
-
-
-def test_the_browser_tests_run_with_the_node_of_debian_12():
-    lock = json.loads((SCRIPTS.parent / "package-lock.json").read_text())
-    assert lock["packages"]["node_modules/playwright-core"]["engines"]["node"] == ">=18"

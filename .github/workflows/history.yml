@@ -36,6 +36,7 @@ jobs:
       - name: build swarmperf
         run: |
           git config --global --add safe.directory "$PWD"
+          ci/toolchain
           scripts/build bench
           echo "$PWD/build/release" >> "$GITHUB_PATH"
       - uses: actions/cache/restore@v5

@@ -29,6 +29,7 @@ jobs:
         id: built
         run: |
           git config --global --add safe.directory "$PWD"
+          ci/toolchain
           scripts/setup gate
           scripts/package program
           archive=$(ls "$PWD"/build/tool/packages/swarmperf-*.tar.xz)

@@ -26,7 +26,7 @@ jobs:
         if: github.ref_type == 'tag'
         run: packaging/release.py --version "$GITHUB_REF_NAME"
       - name: pack
-        run: git config --global --add safe.directory "$PWD" && scripts/package
+        run: git config --global --add safe.directory "$PWD" && ci/toolchain && scripts/package
       - uses: actions/upload-artifact@v7
         with:
           name: packed-${{ matrix.runner }}
@@ -108,7 +108,7 @@ jobs:
     steps:
       - uses: actions/setup-node@v6
         with:
-          node-version: 24 # its npm knows trusted publishing
+          node-version: 26
       - uses: actions/download-artifact@v8
         with:
           name: release

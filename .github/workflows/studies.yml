@@ -24,7 +24,7 @@ jobs:
         with:
           fetch-depth: 0
       - name: build
-        run: git config --global --add safe.directory "$PWD" && scripts/build all
+        run: git config --global --add safe.directory "$PWD" && ci/toolchain && scripts/build all
       - name: study
         run: python3 ci/studies/${{ matrix.study }}.py --out ${{ matrix.study }}.jsonl
       - uses: actions/upload-artifact@v7
@@ -59,9 +59,9 @@ jobs:
           cache: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
       - name: build
-        run: git config --global --add safe.directory "$PWD" && scripts/setup && scripts/build release
+        run: git config --global --add safe.directory "$PWD" && ci/toolchain && scripts/setup && scripts/build release
       - name: study
         run: python3 ci/studies/${{ matrix.command }} --out ${{ matrix.name }}.jsonl
       - uses: actions/upload-artifact@v7
@@ -80,7 +80,7 @@ jobs:
         with:
           fetch-depth: 0
       - name: build, with the tests
-        run: git config --global --add safe.directory "$PWD" && scripts/setup && scripts/build all
+        run: git config --global --add safe.directory "$PWD" && ci/toolchain && scripts/setup && scripts/build all
       - name: measure
         run: scripts/bench
       - name: validate
@@ -123,7 +123,7 @@ jobs:
           curl --fail --silent --show-error https://sh.rustup.rs | sh -s -- -y --profile minimal &&
           echo "$HOME/.cargo/bin" >> "$GITHUB_PATH"
       - name: test
-        run: git config --global --add safe.directory "$PWD" && scripts/weekly
+        run: git config --global --add safe.directory "$PWD" && ci/toolchain && scripts/weekly
   sanitizers:
     runs-on: ubuntu-latest
     container: debian:12
@@ -133,19 +133,19 @@ jobs:
         run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
       - uses: actions/checkout@v7
       - name: check
-        run: git config --global --add safe.directory "$PWD" && scripts/check
+        run: git config --global --add safe.directory "$PWD" && ci/toolchain && scripts/check
   fuzzing:
     runs-on: ubuntu-latest
     container: debian:12
     timeout-minutes: 120
     steps:
       - name: install git and clang
-        run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git clang-14 libclang-rt-14-dev
+        run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git clang-22 libclang-rt-22-dev
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - name: a minute for each parser
-        run: git config --global --add safe.directory "$PWD" && scripts/fuzz 60
+        run: git config --global --add safe.directory "$PWD" && ci/toolchain && scripts/fuzz 60
       - uses: actions/upload-artifact@v7
         if: failure()
         with:
@@ -162,7 +162,7 @@ jobs:
         with:
           fetch-depth: 0
       - name: the linters on all new files
-        run: git config --global --add safe.directory "$PWD" && scripts/build release && scripts/lint.py --all
+        run: git config --global --add safe.directory "$PWD" && ci/toolchain && scripts/build release && scripts/lint.py --all
   arm:
     runs-on: ubuntu-latest
     container: debian:12
@@ -172,7 +172,7 @@ jobs:
         run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git g++-aarch64-linux-gnu qemu-user
       - uses: actions/checkout@v7
       - name: test under QEMU
-        run: git config --global --add safe.directory "$PWD" && scripts/setup && scripts/cross
+        run: git config --global --add safe.directory "$PWD" && ci/toolchain && scripts/setup && scripts/cross
   store:
     runs-on: ubuntu-latest
     container:
@@ -184,7 +184,7 @@ jobs:
         run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
       - uses: actions/checkout@v7
       - name: build
-        run: git config --global --add safe.directory "$PWD" && scripts/build release
+        run: git config --global --add safe.directory "$PWD" && ci/toolchain && scripts/build release
       - name: kill its writers and fill its disk
         run: python3 ci/store_under_fire.py --kills 1000 --seconds 1800
   packages:
@@ -198,7 +198,7 @@ jobs:
         with:
           fetch-depth: 0
       - name: pack
-        run: git config --global --add safe.directory "$PWD" && scripts/package
+        run: git config --global --add safe.directory "$PWD" && ci/toolchain && scripts/package
       - name: use what was packed, with the sources out of sight
         run: >-
           apt-get install --yes --no-install-recommends man-db python3-matplotlib python3-pytest python3-scipy &&

@@ -18,25 +18,23 @@ jobs:
     env:
       CCACHE_MAXSIZE: 1G # Each run saves a copy.
     steps:
-      - name: install git, a server for the tests of a team's database, and micromamba, by which scripts/setup gets a language model's
-        run: >-
-          apt-get update && apt-get install --yes --no-install-recommends ca-certificates curl git postgresql &&
-          curl --location --fail --silent --show-error --output /usr/local/bin/micromamba
-          https://github.com/mamba-org/micromamba-releases/releases/latest/download/micromamba-linux-64 &&
-          chmod +x /usr/local/bin/micromamba
+      - name: install git, and a server for the tests of a team's database
+        run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git postgresql
       - name: install what the tests of arm64 code and of musl need
         run: apt-get install --yes --no-install-recommends g++-aarch64-linux-gnu qemu-user musl-tools
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
-      - name: install Java
-        run: apt-get install --yes --no-install-recommends default-jdk-headless maven
+      - name: install Maven
+        run: apt-get install --yes --no-install-recommends maven
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: "25"}
       - uses: actions/setup-go@v6
-        with: {go-version: "1.26", cache: false}
+        with: {go-version: "1.27", cache: false}
       - name: install Rust
         shell: bash
         run: |
-          curl --fail --silent --show-error https://sh.rustup.rs | sh -s -- -y --profile minimal --default-toolchain 1.95.0
+          curl --fail --silent --show-error https://sh.rustup.rs | sh -s -- -y --profile minimal --default-toolchain 1.100.1
           echo "$HOME/.cargo/bin" >> "$GITHUB_PATH"
       - uses: actions/cache/restore@v5
         with:
@@ -44,14 +42,14 @@ jobs:
           key: compiled-${{ github.run_id }}
           restore-keys: compiled-
       - name: test, quick tier and extended tier
-        run: git config --global --add safe.directory "$PWD" && ./.ci/run
+        run: git config --global --add safe.directory "$PWD" && ci/toolchain && ./.ci/run
       # Pull requests and the merge queue read the default branch's cache. So does performance.yml, whose builds need the same objects.
       - uses: actions/cache/save@v5
         if: always()
         with:
           path: ~/.cache/ccache
           key: compiled-${{ github.run_id }}-${{ github.run_attempt }}
-  # The README's commands, as a new user types them. Nothing is prepared, so the scripts have to install all that they need.
+  # The README's commands, as a new user types them. Only micromamba is prepared, so the scripts have to install all that they need.
   readme:
     strategy:
       fail-fast: false
@@ -67,7 +65,7 @@ jobs:
     steps:
       - name: install git
         if: matrix.container != ''
-        run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
+        run: apt-get update && apt-get install --yes --no-install-recommends bzip2 ca-certificates git
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
@@ -76,6 +74,7 @@ jobs:
           path: ~/.cache/ccache
           key: ${{ matrix.system }}-compiled-${{ github.run_id }}
           restore-keys: ${{ matrix.system }}-compiled-
+      - uses: mamba-org/setup-micromamba@v2 # The systems' own compilers are too old.
       - name: try
         run: git config --global --add safe.directory "$PWD" && ./scripts/try
       - name: test, quick tier

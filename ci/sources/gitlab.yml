@@ -18,6 +18,7 @@ swarmperf:
         sources=$(mktemp -d)
         git clone --quiet "$SOURCES" "$sources"
         git -C "$sources" checkout --quiet "$COMMIT"
+        "$sources/ci/toolchain"
         "$sources/scripts/package" program
         mv "$sources"/build/tool/packages/swarmperf-*.tar.xz swarmperf.tar.xz
       fi

@@ -13,7 +13,7 @@
         run: |
           git clone --quiet "$SOURCES" "$RUNNER_TEMP/sources"
           git -C "$RUNNER_TEMP/sources" checkout --quiet "$COMMIT"
-          docker run --rm --volume "$RUNNER_TEMP/sources:/sources" debian:12 /sources/scripts/package program
+          docker run --rm --volume "$RUNNER_TEMP/sources:/sources" debian:12 sh -c '/sources/ci/toolchain && /sources/scripts/package program'
           cp "$RUNNER_TEMP"/sources/build/tool/packages/swarmperf-*.tar.xz ~/swarmperf.tar.xz
       - uses: actions/cache/save@v5
         if: steps.built.outputs.cache-hit != 'true'

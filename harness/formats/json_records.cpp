@@ -109,7 +109,8 @@ std::string exported_json(const json& document) {
 
 std::string at_record(std::size_t number, const std::string& name) {
   constexpr std::size_t longest = 60;
-  return fmt::format("record {} ('{}{}'): ", number, visible(name.substr(0, longest)), name.size() > longest ? "..." : "");
+  return fmt::format("record {} ('{}{}'): ", number, visible(name.substr(0, longest)),
+                     name.size() > longest ? "..." : "");
 }
 
 }  // namespace harness

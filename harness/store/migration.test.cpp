@@ -239,7 +239,8 @@ TEST_F(OldFile, OfABranchIsReadWithOrWithoutItsWholeSchema) {
   const std::string bare = folder_.path + "/bare.db";
   {
     SQLite::Database db(bare, SQLite::OPEN_READWRITE | SQLite::OPEN_CREATE);
-    db.exec(fmt::format("PRAGMA application_id = {}; PRAGMA user_version = 1; ATTACH '{}' AS old", application_id, path_));
+    db.exec(
+        fmt::format("PRAGMA application_id = {}; PRAGMA user_version = 1; ATTACH '{}' AS old", application_id, path_));
     for (const char* table : {"machine", "build", "session", "arm", "series", "launch", "sample", "verdict", "finding"})
       db.exec(fmt::format("CREATE TABLE {0} AS SELECT * FROM old.{0}", table));
   }

@@ -1,6 +1,6 @@
 # The benchmarks of messages, questions and starting agents, with only those parts of this version that they need. Earlier
 # versions build in a minute, too.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(runtime_suite LANGUAGES CXX)
 set(SWARMPERF_PARTS agents bench CACHE STRING "")
 add_subdirectory(../../.. swarmperf)

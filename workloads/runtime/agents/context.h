@@ -158,9 +158,7 @@ class Context : public AgentSpawner, public detail::CacheAllocated {
 
   // Saves the agent's state under SpawnOptions::record, and returns once the state would survive the process being
   // killed. Throws if the state can't be written. Saving is never cancelled, so a dismissed agent can still save.
-  Task<> save(std::string state) {
-    return write(std::move(state));
-  }
+  Task<> save(std::string state) { return write(std::move(state)); }
   template <class T>
   requires Typed<std::decay_t<T>> Task<> save(T&& value) { return write(pack_state(std::forward<T>(value))); }
   // Returns the state that was last saved under SpawnOptions::record, possibly by an earlier process.

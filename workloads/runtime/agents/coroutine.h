@@ -50,9 +50,7 @@ class Agent {
   }
 
   // The runtime calls this to run the agent until it first suspends. has_ended() and failure() require has_begun().
-  void begin() {
-    frame_.resume();
-  }
+  void begin() { frame_.resume(); }
   bool has_begun() const { return frame_ != nullptr; }
   bool has_ended() const { return frame_.done(); }
   const std::exception_ptr& failure() const { return frame_.promise().failure; }
@@ -83,12 +81,8 @@ void transfer(std::coroutine_handle<> from, std::coroutine_handle<> to) noexcept
 
 // The part of a task's promise that doesn't depend on the result type.
 struct TaskPromise {
-  static void* operator new(std::size_t bytes) {
-    return allocate_block(bytes);
-  }
-  static void operator delete(void* frame, std::size_t bytes) noexcept {
-    free_block(frame, bytes);
-  }
+  static void* operator new(std::size_t bytes) { return allocate_block(bytes); }
+  static void operator delete(void* frame, std::size_t bytes) noexcept { free_block(frame, bytes); }
   // Resumes the coroutine that awaits the task.
   struct Final {
     bool await_ready() const noexcept { return false; }

@@ -102,7 +102,6 @@ TEST(Temporaries, WorkInAsk) {
   }
 }
 
-
 TEST(Temporaries, WorkInSaveAndSpawn) {
   const workloads::TemporaryFolder folder;
   std::vector<std::string> names;

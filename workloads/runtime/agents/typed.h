@@ -29,7 +29,6 @@
 #include <utility>
 #include <vector>
 
-
 namespace workloads::agents {
 
 // A struct without constructors, which can be sent and saved.

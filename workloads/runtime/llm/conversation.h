@@ -71,12 +71,8 @@ class Conversation {
   // Returns the model's answer, or "" if it has nothing to add. Throws ModelError if there is no answer, LimitReached
   // if a limit is reached, std::logic_error if a different question was saved at this position, or std::runtime_error
   // if another process is using the record. After an error, asking the same question again continues where it stopped.
-  Task<std::string> ask(std::string question) {
-    return answer(std::move(question), limits());
-  }
-  Task<std::string> ask(std::string question, Limits limits) {
-    return answer(std::move(question), limits);
-  }
+  Task<std::string> ask(std::string question) { return answer(std::move(question), limits()); }
+  Task<std::string> ask(std::string question, Limits limits) { return answer(std::move(question), limits); }
   // Skips to the end of a saved conversation, so that it can be continued without repeating its questions. If the last
   // question is unanswered, returns it; ask it again to get the answer.
   Task<std::optional<std::string>> go_to_end();
