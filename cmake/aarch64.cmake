@@ -2,7 +2,9 @@
 # libraries that SWARMPERF_SYSROOT names.
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
-set(CMAKE_CXX_COMPILER aarch64-linux-gnu-g++)
+# Debian's g++ for ARM is too old for our coroutines, but clang needs its linker and libraries.
+set(CMAKE_CXX_COMPILER clang++-22)
+set(CMAKE_CXX_COMPILER_TARGET aarch64-linux-gnu)
 set(CMAKE_TRY_COMPILE_PLATFORM_VARIABLES SWARMPERF_SYSROOT)
 set(CMAKE_SYSROOT ${SWARMPERF_SYSROOT})
 set(CMAKE_FIND_ROOT_PATH ${SWARMPERF_SYSROOT})

@@ -24,7 +24,13 @@ function(precompile_standard_headers owner)
   endforeach()
 endfunction()
 
+# g++ only uses a precompiled header if the source has the same target options, and -O2 turns these two on.
+set(light_optimisation $<$<CONFIG:Release>:-O1>)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+  list(APPEND light_optimisation $<$<CONFIG:Release>:-munroll-only-small-loops> $<$<CONFIG:Release>:-mvzeroupper>)
+endif()
+
 # lightly_optimised(<sources...>): for JSON and HTTP code that no benchmark calls. -O3 would take twice as long to compile it.
 function(lightly_optimised)
-  set_property(SOURCE ${ARGN} APPEND PROPERTY COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>)
+  set_property(SOURCE ${ARGN} APPEND PROPERTY COMPILE_OPTIONS ${light_optimisation})
 endfunction()

@@ -82,7 +82,7 @@ function(unity target)
   endif()
   # scripts/try, scripts/bench and scripts/test must use the same options, or they can't share objects through the compiler's cache.
   if((with_suites OR SWARMPERF_PARTS STREQUAL "tool") AND NOT target MATCHES "_tests$")
-    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
+    target_compile_options(${target} PRIVATE ${light_optimisation})
   endif()
   target_compile_options(${target} PRIVATE -Wno-shadow)  # by a variable, of what another source's header has
   # g++ spends a tenth of its time collecting garbage, mostly while its heap is still small.

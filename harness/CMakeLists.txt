@@ -103,7 +103,7 @@ role_sources(setup_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/init)
 role_sources(discovery_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/discovery)
 add_library(setup OBJECT ${setup_sources} ${discovery_sources} ${language_setup})
 target_link_libraries(setup PUBLIC harness)
-target_compile_options(setup PRIVATE $<$<CONFIG:Release>:-O1>)  # it waits for builds
+target_compile_options(setup PRIVATE ${light_optimisation})  # it waits for builds
 if(read_by_most)
   target_precompile_headers(setup REUSE_FROM harness)
 endif()
@@ -142,7 +142,7 @@ add_executable(swarmperf cli/main.cpp ${commands})
 target_link_libraries(swarmperf PRIVATE screens setup formats harness shared_store CLI11::CLI11)
 # Both only join what the library does.
 foreach(target screens swarmperf)
-  target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
+  target_compile_options(${target} PRIVATE ${light_optimisation})
   if(read_by_most)
     target_precompile_headers(${target} REUSE_FROM harness)
   endif()

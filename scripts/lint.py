@@ -103,7 +103,7 @@ def write_commands_without_pch(build: Path) -> None:
     folder = build / "lint"
     folder.mkdir(exist_ok=True)
     text = json.dumps(compile_commands(build))
-    (folder / "compile_commands.json").write_text(re.sub(r"-Winvalid-pch |-include \S*cmake_pch\.hxx ", "", text))
+    (folder / "compile_commands.json").write_text(re.sub(r"-Winvalid-pch |-munroll-only-small-loops |-include \S*cmake_pch\.hxx ", "", text))
 
 
 def run(command: list[str]) -> str:

@@ -45,11 +45,10 @@ jobs:
           - {name: costs, command: generated/costs.py}
           - {name: verdicts, command: generated/verdicts.py --runs 5}
     steps:
-      - name: install git, Catch2, Java and Rust
+      - name: install git, Catch2, Maven and Rust
         run: >-
           apt-get update &&
-          apt-get install --yes --no-install-recommends ca-certificates catch2 curl git default-jdk-headless maven
-          python3-dev python3-pip python3-setuptools &&
+          apt-get install --yes --no-install-recommends ca-certificates catch2 curl git maven &&
           curl --fail --silent --show-error https://sh.rustup.rs | sh -s -- -y --profile minimal &&
           echo "$HOME/.cargo/bin" >> "$GITHUB_PATH"
       - uses: actions/checkout@v7
@@ -57,13 +56,12 @@ jobs:
         with:
           go-version: stable
           cache: false
-      - uses: actions/setup-node@v6
-        with:
-          node-version: 26
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: "25"}
       - name: build
         run: git config --global --add safe.directory "$PWD" && ci/toolchain && scripts/setup && scripts/build release
       - name: study
-        run: python3 ci/studies/${{ matrix.command }} --out ${{ matrix.name }}.jsonl
+        run: build/test-tools/python/venv/bin/python3 ci/studies/${{ matrix.command }} --out ${{ matrix.name }}.jsonl
       - uses: actions/upload-artifact@v7
         if: always()
         with:
@@ -105,19 +103,17 @@ jobs:
       options: --privileged # other systems are entered by chroot
     timeout-minutes: 360
     steps:
-      - name: install git, and micromamba, by which scripts/setup gets a language model's server and the newest compilers
-        run: >-
-          apt-get update && apt-get install --yes --no-install-recommends ca-certificates curl git &&
-          curl --location --fail --silent --show-error --output /usr/local/bin/micromamba
-          https://github.com/mamba-org/micromamba-releases/releases/latest/download/micromamba-linux-64 &&
-          chmod +x /usr/local/bin/micromamba
+      - name: install git
+        run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates curl git
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v6
         with: {go-version: stable, cache: false}
       - name: install uv, without which its tests are skipped
         run: apt-get install --yes --no-install-recommends python3-pip && python3 -m pip install --break-system-packages uv
-      - name: install Java, for the forms of JMH
-        run: apt-get install --yes --no-install-recommends default-jdk-headless maven
+      - name: install Maven, for the forms of JMH
+        run: apt-get install --yes --no-install-recommends maven
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: "25"}
       - name: install Rust, for the forms of criterion and divan
         run: >-
           curl --fail --silent --show-error https://sh.rustup.rs | sh -s -- -y --profile minimal &&
@@ -169,7 +165,7 @@ jobs:
     timeout-minutes: 90
     steps:
       - name: install git, compiler and emulator
-        run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git g++-aarch64-linux-gnu qemu-user
+        run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git clang-22 g++-aarch64-linux-gnu qemu-user
       - uses: actions/checkout@v7
       - name: test under QEMU
         run: git config --global --add safe.directory "$PWD" && ci/toolchain && scripts/setup && scripts/cross
@@ -201,8 +197,8 @@ jobs:
         run: git config --global --add safe.directory "$PWD" && ci/toolchain && scripts/package
       - name: use what was packed, with the sources out of sight
         run: >-
-          apt-get install --yes --no-install-recommends man-db python3-matplotlib python3-pytest python3-scipy &&
-          python3 -m pytest packaging/test_install.py
+          apt-get install --yes --no-install-recommends man-db python3-matplotlib && scripts/setup test &&
+          "$(scripts/find_python)" -m pytest packaging/test_install.py
       - uses: actions/upload-artifact@v7
         with:
           name: packages

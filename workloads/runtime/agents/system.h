@@ -47,8 +47,9 @@ struct SystemOptions {
   // An agent counts as hung if it occupies its worker for longer than this, counting CPU time and time in blocking
   // calls. 0 disables the check.
   Duration turn_limit = std::chrono::minutes{1};
-  // The memory budget of all agents together, and the folder to which values spill.
-  swarm::MemoryBudget memory = {};
+  // The memory budget of all agents together, and the folder to which values spill. The initialiser isn't {}, because
+  // g++ then gives a false warning about uninitialised memory.
+  swarm::MemoryBudget memory = swarm::MemoryBudget();
   std::string records = {};  // The file in which agents save their state.
   // Called on any worker when one of your agents ends. If it throws, the exception is printed to standard error.
   std::function<void(const AgentExit&)> on_end = {};
