@@ -9,7 +9,7 @@ import pytest
 from isolation import isolated_environment
 from tiers import ROOT, Selection, group_of
 
-shared_fixtures_cpu_s = {}  # This maps the name of each fixture that tests share to the processor time of its setup.
+shared_fixtures_cpu_s: dict[str, float] = {}  # This maps the name of each fixture that tests share to the processor time of its setup.
 
 
 def pytest_addoption(parser):

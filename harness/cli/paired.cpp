@@ -139,9 +139,11 @@ Request PairedOptions::request() const {
   const Source::Kind of_both = base.text.empty() ? head.kind : base.kind;
   if (of_both == Source::Kind::command && !names_both)
     throw Error(Exit::usage, "only one executable was given; --base-suite and --head-suite are both needed");
-  if (of_both == Source::Kind::command && common.kind == text_of(SuiteKind::metric) && common.better.empty() &&
-      !may_report_figures({.command = command_arguments(base.text)}))
-    throw Error(Exit::usage, "is a lower number better, or a higher one? Add --better less or --better more");
+  if (of_both == Source::Kind::command && common.kind == text_of(SuiteKind::metric) && common.better.empty()) {
+    const Suite suite{.command = command_arguments(base.text)};
+    if (!may_report_figures(suite))
+      throw Error(Exit::usage, "is a lower number better, or a higher one? Add --better less or --better more");
+  }
   if (of_both == Source::Kind::build && !names_both)
     throw Error(Exit::usage, "only one build folder was given; --base-build and --head-build are both needed");
   if (!release.empty() && of_both != Source::Kind::ref)

@@ -7,7 +7,7 @@ import {existsSync, readFileSync} from "node:fs";
 import {test} from "node:test";
 import {fileURLToPath} from "node:url";
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import {audit} from "./fixture/bank/audit.mjs";
 import {programs, programsWithNats} from "./fixture/bank/programs.mjs";

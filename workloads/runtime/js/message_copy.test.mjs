@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import {test} from "node:test";
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import {copyOf} from "./message_copy.mjs";
 import {estimateBytes} from "./message_size.mjs";

@@ -70,7 +70,7 @@ class Steps {
     } catch (problem) {
       const {cause} = /** @type {Error & {cause?: DOMException}} */ (problem);
       if (cause?.name !== "ConstraintError") throw problem;
-      throw new Error(`another conversation goes on with the record "${record}"`, {cause});
+      throw new Error(`another conversation goes on with the record "${record}"`, {cause: problem});
     }
   }
   /** @param {string} record */

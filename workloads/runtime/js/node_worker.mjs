@@ -56,7 +56,7 @@ export function serve(kinds) {
   const parent = /** @type {import("node:worker_threads").MessagePort} */ (parentPort);
   /** @type {WorkerPlatform} */
   const platform = {
-    post: (message, transfer) => parent.postMessage(message, transfer),
+    post: (message, transfer) => parent.postMessage(message, transfer ?? []),
     listen: (listener) => parent.on("message", listener),
     onUnhandledRejection: (listener) => process.on("unhandledRejection", listener),
     onExit: (listener) => process.on("exit", listener),

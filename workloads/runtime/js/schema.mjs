@@ -1,35 +1,28 @@
 // Checks the arguments of a tool against its JSON schema. The validator interprets the schema instead of compiling it, so it also works in
 // pages whose content security policy forbids eval. packaging/npm.mjs copies it into the package.
-import {dereference, validate} from "@cfworker/json-schema";
-
-/** @typedef {import("@cfworker/json-schema").Schema} Schema */
+import {validate} from "@cfworker/json-schema";
 
 /**
- * Returns a schema and its subschemas in the form that the validator needs. Throws on a keyword that the validator would silently ignore.
- * @param {object} given
+ * A reviver for JSON.parse(). Tools mix the drafts of JSON Schema, and the validator only follows one, so this rewrites older keywords.
+ * @param {string} name @param {any} part
  */
-function prepareSchema(given) {
-  /** A copy, because the validator writes into it. @type {Schema} */
-  const schema = JSON.parse(JSON.stringify(given));
-  const parts = dereference(schema);
-  for (const part of Object.values(parts)) {
-    if (typeof part !== "object") continue;
-    if (typeof part.$dynamicRef === "string") throw new Error("$dynamicRef isn't supported; use $ref");
-    // In draft 4 and OpenAPI 3.0, these two keywords are flags that modify `minimum` and `maximum`.
-    for (const [exclusive, limit] of [["exclusiveMinimum", "minimum"], ["exclusiveMaximum", "maximum"]]) {
-      if (typeof part[exclusive] === "boolean") part[exclusive] = part[exclusive] ? part[limit] : undefined;
-    }
+function inCurrentDraft(name, part) {
+  if (name === "$schema" && typeof part === "string") return undefined;
+  if (part === null || typeof part !== "object") return part;
+  // In draft 4 and OpenAPI 3.0, these two keywords are flags that modify `minimum` and `maximum`.
+  for (const [exclusive, limit] of [["exclusiveMinimum", "minimum"], ["exclusiveMaximum", "maximum"]]) {
+    if (typeof part[exclusive] === "boolean") part[exclusive] = part[exclusive] ? part[limit] : undefined;
   }
-  return {schema, parts};
+  if (Array.isArray(part.items) && "additionalItems" in part) return {...part, prefixItems: part.items, items: part.additionalItems};
+  return part;
 }
 
 /** @param {object} given @param {unknown} value */
 function violationsOf(given, value) {
   try {
-    const {schema, parts} = prepareSchema(given);
-    return validate(value, schema, "2020-12", parts).errors;
+    return validate(value, JSON.parse(JSON.stringify(given), inCurrentDraft)).errors;
   } catch (problem) {
-    throw new TypeError(`the call wasn't carried out, because the tool's schema can't be checked: ${/** @type {Error} */ (problem).message.split("\n")[0]}`);
+    throw new TypeError(`the call wasn't carried out, because the tool's schema can't be checked: ${/** @type {Error} */ (problem).message.split("\n")[0]}`, {cause: problem});
   }
 }
 

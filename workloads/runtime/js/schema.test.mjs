@@ -29,6 +29,8 @@ for (const [schema, valid, invalid] of [
   [{maxItems: 1}, [1], [1, 2]],
   [{uniqueItems: true}, [1, 2], [1, 1]],
   [{items: [{type: "string"}]}, ["a", 1], [1]],
+  [{items: [{type: "string"}], additionalItems: false}, ["a"], ["a", 1]],
+  [{$schema: "http://json-schema.org/draft-06/schema#", type: "integer"}, 5, "5"],
   [{prefixItems: [{type: "string"}], items: false}, ["a"], ["a", 1]],
   [{required: ["toString"]}, {toString: 1}, {}],
   [{anyOf: [{type: "number"}, {type: "null"}]}, null, "text"],

@@ -10,7 +10,7 @@ import {test} from "node:test";
 import {text} from "node:stream/consumers";
 import {inspect} from "node:util";
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const {createConversation, createModel, openSteps} = await import(process.env.SECRETS_PACKAGE ?? "#swarmperf/models");
 
