@@ -140,7 +140,7 @@ Request PairedOptions::request() const {
   if (of_both == Source::Kind::command && !names_both)
     throw Error(Exit::usage, "only one executable was given; --base-suite and --head-suite are both needed");
   if (of_both == Source::Kind::command && common.kind == text_of(SuiteKind::metric) && common.better.empty()) {
-    const Suite suite{.command = command_arguments(base.text)};
+    const SuiteSpec suite{.command = command_arguments(base.text)};
     if (!may_report_figures(suite))
       throw Error(Exit::usage, "is a lower number better, or a higher one? Add --better less or --better more");
   }
