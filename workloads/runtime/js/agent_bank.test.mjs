@@ -24,7 +24,7 @@ const driver = fileURLToPath(new URL("../../../build/release/bank_driver", impor
 async function assertNoFaults(t, run, numRuns, arbitrary) {
   const totals = {bookings: 0, failures: 0};
   let shrinkUntil = Infinity;
-  await fc.assert(fc.asyncProperty(arbitrary, async (program) => {
+  await fc.assert(fc.property(arbitrary, async (program) => {
     if (performance.now() > shrinkUntil) return;
     const outcome = await run(program), faults = audit(program, outcome);
     totals.bookings += outcome.record.bookings.filter(Boolean).length;

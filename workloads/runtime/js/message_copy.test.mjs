@@ -29,11 +29,11 @@ test("objects and buffers that occur twice stay one, and shared memory stays sha
   assert.equal(shared[0], 7);
 });
 
-test("views keep their types, contents and overlaps, wherever they are, and take no unused bytes along", () => {
+test("views keep their types, contents and overlaps, wherever they are, and take no unused bytes along", async () => {
   const view = fc.record({Type: fc.constantFrom(Uint8Array, Buffer, Int16Array, Float64Array, DataView), start: fc.nat(30), length: fc.nat(4)});
   const containers = [(views) => views, (views) => new Map(views.entries()), (views) => new (class Box { list = [views]; })(), (views) => ({members: new Set(views)})];
   const listOf = (copy) => [...(copy.list?.[0] ?? copy.members ?? copy).values()], bytesOf = (one) => new Uint8Array(one.buffer, one.byteOffset, one.byteLength);
-  fc.assert(fc.property(fc.array(view, {minLength: 1, maxLength: 5}), fc.constantFrom(...containers), (shapes, contain) => {
+  await fc.assert(fc.property(fc.array(view, {minLength: 1, maxLength: 5}), fc.constantFrom(...containers), (shapes, contain) => {
     const {buffer} = Uint8Array.from({length: 4096}, (_, i) => i);
     const views = shapes.map(({Type, start, length}) => (Type === Buffer ? Buffer.from(buffer, start, length) : new Type(buffer, start * (Type.BYTES_PER_ELEMENT ?? 1), length)));
     const copies = listOf(copyOf(contain(views)));

@@ -70,7 +70,7 @@ test("no secret is thrown, printed, saved or sent to the model", async (t) => {
   let errors = 0, results = 0;
   for (const [place, planOf] of Object.entries(places)) {
     for (const [name, response] of Object.entries(responses)) {
-      for (const [secret, length] of fc.sample(fc.tuple(secrets, paddings), {seed: errors + results, numRuns: 3})) {
+      for (const [secret, length] of await fc.sample(fc.tuple(secrets, paddings), {seed: errors + results, numRuns: 3})) {
         [behave, padding, written] = [response, length, []];
         const folder = mkdtempSync(join(tmpdir(), "secrets-")), steps = await openSteps(join(folder, "steps")), plan = planOf(host, secret);
         const tools = {get: {repeatable: true, run: () => fetch(`${places.password(host, secret).url}?token=${encodeURIComponent(secret)}`)}};
