@@ -29,10 +29,16 @@ from lint_javascript import STRICT_SINCE, tsc_jobs
 ROOT = Path(__file__).resolve().parent.parent
 SINCE = "af2430b"
 CHECKS = ("-*,bugprone-*,-bugprone-easily-swappable-parameters,-bugprone-narrowing-conversions,-bugprone-exception-escape,"
-          "-bugprone-implicit-widening-of-multiplication-result,performance-*,-performance-enum-size")
+          "-bugprone-implicit-widening-of-multiplication-result,performance-*,-performance-enum-size,"
+          # Awaitables hide their base's functions on purpose, and our string_views often hold bytes.
+          "-bugprone-derived-method-shadowing-base-method,-bugprone-suspicious-stringview-data-usage,"
+          # These can't see what the caller has checked, or flag each constant string.
+          "-bugprone-unchecked-optional-access,-bugprone-return-const-ref-from-parameter,-bugprone-throwing-static-initialization,"
+          "-bugprone-unchecked-string-to-number-conversion,-bugprone-empty-catch")
 CLANG_TIDY = "clang-tidy-22", "--quiet", "-p", "build/release/lint", "--warnings-as-errors=*", f"--checks={CHECKS}", "--extra-arg=-Wno-everything"
-# SIMDe has to imitate SSE as it does on arm64.
-HEADER_FLAGS = ("-std=c++23", '-DSWARMPERF_VERSION="0"', "-DSIMDE_NO_NATIVE", "-DSIMDE_NO_CHECK_IMMEDIATE_CONSTANT")
+# Asio doesn't notice clang's coroutines, and SIMDe has to imitate SSE as it does on arm64.
+HEADER_FLAGS = ("-std=c++23", '-DSWARMPERF_VERSION="0"', "-DASIO_HAS_CO_AWAIT", "-DASIO_HAS_STD_COROUTINE", "-DSIMDE_NO_NATIVE",
+                "-DSIMDE_NO_CHECK_IMMEDIATE_CONSTANT")
 # These headers define the same names as others, so they're read one by one: those of sample projects, and the stand-in for SSE.
 LONE_HEADER = re.compile(r"ci/|docs/|kernels/isa/sse_on_neon\.h")
 # These files are input for other tools, whose headers and packages aren't here.

@@ -13,8 +13,8 @@ pytestmark = pytest.mark.extended
 def test_new_files_pass(is_clang_tidy):
     for tool in "flake8", "mypy", "shellcheck":
         assert shutil.which(tool), f"{tool} is not installed: scripts/setup"
-    if is_clang_tidy and not shutil.which("clang-tidy-14"):
-        pytest.skip("not installed: clang-tidy-14, which Debian 12 has")
+    if is_clang_tidy and not shutil.which("clang-tidy-22"):
+        pytest.skip("not installed: clang-tidy-22, which Debian 12 has")
     try:
         found = lint.lint(is_wanted=lambda checker: (checker == "clang-tidy") == is_clang_tidy)
     except LookupError as missing:
