@@ -127,8 +127,8 @@ def link_command(build: Path) -> list[str]:
 @pytest.mark.skipif(not Path("/etc/debian_version").exists(), reason="not installed: Debian's static libraries")
 def test_the_program_of_a_release_links_statically(tmp_path):
     """Compiling a release takes many minutes, so this links the objects of the usual build with a release's options and libraries."""
-    if "/usr/bin/c++" not in link_command(BUILD):
-        pytest.skip("not installed: Debian's compiler, whose objects fit its static libraries")
+    if (Path(link_command(BUILD)[0]).parents[1] / "conda-meta").exists():
+        pytest.skip("not installed: a compiler that uses Debian's static libraries, as that of ci/toolchain does")
     built = run(ROOT / "scripts/build", "package", "only_shared", "no_kerberos")
     assert built.returncode == 0, built.stdout[-3000:] + built.stderr
     usual, static = link_command(BUILD), link_command(ROOT / "build/package")

@@ -455,8 +455,9 @@ struct Job {
 std::vector<fs::path> cargo_programs(const fs::path& root, const Manifest& manifest) {
   std::vector<fs::path> programs;
   for (const auto& [path, entry] : manifest) {
-    if (!entry.is_tracked && entry.type == ManifestEntry::Type::file && has_cargo_hash(path))
-      programs.push_back(root / path);
+    const bool is_program =
+        has_cargo_hash(path) || (is_in_cargo_folder(path, "out") && !fs::path(path).has_extension());
+    if (!entry.is_tracked && entry.type == ManifestEntry::Type::file && is_program) programs.push_back(root / path);
   }
   return programs;
 }

@@ -46,6 +46,7 @@ bool is_bookkeeping(const std::string& path, const ManifestEntry& entry) {
   if (entry.type == ManifestEntry::Type::folder) return true;
   if (is_object_or_archive(path) && path.find("incremental/") == std::string::npos) return false;
   const fs::path file = path;
+  if (is_in_cargo_folder(file, "fingerprint")) return !entry.is_tracked;
   return !entry.is_tracked &&
          (endings.contains(file.extension()) || std::any_of(file.begin(), file.end(), [](const fs::path& part) {
             return names.contains(part) || part.extension() == ".dist-info" ||

@@ -76,6 +76,7 @@ class BlockLayout {
     for (const Block& block : blocks) {
       std::vector<Row> rows;
       const std::size_t shown = screen.all ? block.entries.size() : std::min(max_block_entries, block.entries.size());
+      rows.reserve(shown);
       for (std::size_t i = 0; i < shown; ++i) rows.push_back(row_of(block.entries[i], screen, lanes.size() > 1));
       for (const Row& row : rows) {
         change_width_ = std::max(change_width_, width(row.change));

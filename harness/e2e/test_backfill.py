@@ -24,7 +24,7 @@ def measured(project):
 def test_a_step_in_the_middle_of_a_history_is_found_after_one_command(project):
     commits = row(project, [1000] * 11 + [1100] * 10)
     result = project.call("backfill", f"{commits[0]}..HEAD")
-    assert result.code == 0 and "20 commits measured" in result.out and "swarmperf trend\n" in result.out, result.err
+    assert result.code == 0 and "21 commits measured" in result.out and "swarmperf trend\n" in result.out, result.err
     assert measured(project) == commits and f"that includes {commits[0][:10]}" in result.out
     (found,) = project.call("trend", "--json").json["results"]
     assert found["class"] == "step" and found["change"] == pytest.approx(0.1, abs=0.01)

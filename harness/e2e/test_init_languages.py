@@ -311,10 +311,11 @@ def test_npm(theirs):
     shutil.copytree(TINYBENCH, theirs.folder / "tools/tinybench")
     add(theirs, {"package.json": '{"name": "x", "version": "1.0.0", "type": "module", "devDependencies": {"tinybench": "file:tools/tinybench"}}',
                  "bench/sorts.js": 'import {Bench} from "tinybench";\nconst bench = new Bench();\n'
-                 'bench.add("few", () => [3, 1, 2].sort());\nawait bench.run();\n', "bench/typed.ts": 'import {Bench} from "tinybench";\n'})
+                 'bench.add("few", () => [3, 1, 2].sort());\nawait bench.run();\n',
+                 "bench/typed.ts": 'import {Bench} from "tinybench";\nawait new Bench().add("typed", (): number[] => [2, 1].sort()).run();\n'})
     subprocess.run(["npm", "install", "--offline", "--package-lock-only", "--ignore-scripts"], cwd=theirs.folder, check=True, capture_output=True)
     theirs.commit("lock")
-    assert "typed: left out: this Node can't run TypeScript" in check_init(theirs, "few")
+    assert "left out" not in check_init(theirs, "few", "typed")
 
 
 @needs("npm")

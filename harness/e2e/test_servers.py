@@ -53,7 +53,7 @@ def compare(site, habit, *more, load=LOAD):
 def example(site):
     """Commits the example from docs/servers.md, with fewer requests."""
     text = re.search(r"```toml\n(.*?)```", (ROOT / "docs/servers.md").read_text(), flags=re.DOTALL)[1]
-    site.write(bench_dot_toml=text.replace("python3", f"{sys.executable} -S").replace("[1-100]", "[1-10]"), habits="")
+    site.write(bench_dot_toml=text.replace("python3", "python3 -S").replace("[1-100]", "[1-10]"), habits="")
     site.commit("Add a server")
     return site
 

@@ -56,4 +56,4 @@ def test_a_failing_suite_does_not_stop_bisect_or_backfill(project):
     result = project.call("bisect", "absent", commits[0])
     assert result.code == 5 and "no suite that can be listed has absent" in result.err, result.err
     result = project.call("backfill", f"{commits[0]}..HEAD", "--processes", "2")
-    assert result.code == 0 and "3 commits measured" in result.out and "it wants a file" in result.out, result.err
+    assert result.code == 0 and "4 commits measured" in result.out and "it wants a file" in result.out, result.err

@@ -18,7 +18,7 @@ MAKEFILE = {"Makefile": "CFLAGS ?= -O2\nwork.o: work.c\n\t$(CC) $(CFLAGS) -c wor
 CMAKE = {"CMakeLists.txt": "cmake_minimum_required(VERSION 3.16)\nproject(x C)\nadd_library(work work.c)\n"}
 SETUP = "from setuptools import Extension, setup\nsetup(name='x', ext_modules=[Extension('work', ['work.c'])])\n"
 BUILD_EXT = f"{sys.executable} setup.py build_ext"
-CYTHON = shutil.which("cython3") or shutil.which("cython")
+CYTHON = shutil.which("cython")
 NODE = pathlib.Path(shutil.which("node") or "/").resolve().parents[1] if shutil.which("node") else pathlib.Path("/missing")
 NODE_GYP = shutil.which("node-gyp") or NODE / "lib/node_modules/npm/node_modules/node-gyp/bin/node-gyp.js"
 HAS_NODE_GYP = pathlib.Path(NODE_GYP).exists() and (NODE / "include/node/common.gypi").exists()

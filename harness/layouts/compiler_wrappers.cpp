@@ -43,7 +43,7 @@ for argument; do
   case $argument in -c | -E | -S | -M | -MM | -r | --version | -v | -print* | -dump*) exit 0 ;; esac
   previous=$argument
 done
-case $output in */deps/*.so | *.o | *conftest* | *build_script* | /dev/null) exit 0 ;; esac
+case $output in */deps/*.so | */build/*/????????????????/out/*.so | *.o | *conftest* | *build_script* | /dev/null) exit 0 ;; esac
 [ -f "$output" ] && command -v ld.lld > /dev/null || exit 0
 inputs=$SWARMPERF_LINK_INPUTS/$$
 if pack_link "$inputs" "$name" "$@" > /dev/null 2>&1; then

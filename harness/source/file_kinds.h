@@ -33,12 +33,19 @@ inline bool is_document(const std::filesystem::path& file) {
 }
 
 // Whether cargo has named this program or folder with a hash of a package's version and dependencies. Those of earlier
-// builds stay next to it.
+// builds stay next to it. Cargo 1.100 writes build/PACKAGE/HASH, and earlier ones deps/NAME-HASH or build/NAME-HASH.
 inline bool has_cargo_hash(const std::filesystem::path& file) {
   const std::string name = file.filename(), folder = file.parent_path().filename();
   const std::size_t dash = name.find_last_not_of("0123456789abcdef");
-  return (folder == "deps" || folder == "build") && dash != std::string::npos && name[dash] == '-' &&
-         name.size() - dash == 17;
+  constexpr std::size_t hash_length = 16;
+  if (dash == std::string::npos)
+    return name.size() == hash_length && file.parent_path().parent_path().filename() == "build";
+  return (folder == "deps" || folder == "build") && name[dash] == '-' && name.size() - dash - 1 == hash_length;
+}
+
+// Whether the file is directly in that folder of one of cargo's units, such as "out" or "fingerprint".
+inline bool is_in_cargo_folder(const std::filesystem::path& file, const char* folder) {
+  return file.parent_path().filename() == folder && has_cargo_hash(file.parent_path().parent_path());
 }
 
 }  // namespace harness

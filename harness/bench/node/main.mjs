@@ -137,8 +137,15 @@ async function run(folder, argv, program) {
 // they run, and the name of its lane where it has but one.
 export async function main(folder, argv, program = {find: findBenchmarks}) {
   try {
-    if (program.find === findBenchmarks) allowRelaxedSimd(folder);
-    return await run(folder, argv, {about: "", engine: thisNode(), lane: "", ...program});
+    const isOwnSuite = program.find === findBenchmarks;
+    if (isOwnSuite) allowRelaxedSimd(folder);
+    const engine = thisNode();
+    const lacksRelaxedModule = existsSync(new URL("suite.wasm", folder)) && !existsSync(new URL("suite_relaxed.wasm", folder));
+    if (isOwnSuite && lacksRelaxedModule && engine.supported.includes("relaxed")) {
+      engine.supported = engine.supported.filter((variant) => variant !== "relaxed");
+      engine.hints = {...hints, relaxed: "this suite has no suite_relaxed.wasm; build it, or use --variant=simd"};
+    }
+    return await run(folder, argv, {about: "", engine, lane: "", ...program});
   } catch (error) {
     return tellFailure(error);
   }

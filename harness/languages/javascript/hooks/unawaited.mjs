@@ -134,7 +134,7 @@ export function watchingClock(now) {
   };
 }
 
-/** @param {{callbacks: number} | {seconds: number, timer_seconds: number}} leftOver */
+/** @param {{callbacks: number} | {seconds: number, timer_seconds: number, call_seconds: number}} leftOver */
 function report(leftOver) {
   writeFileSync(file, JSON.stringify(leftOver));
   return {values: [1], operations: 1, steady: true};
@@ -165,14 +165,14 @@ export class WatchedCalls {
 // Reports a median, because the first call may initialise something, and a short timer sometimes fires early.
 /** @param {(calls: number) => number | Promise<number>} timeBatch */
 export async function timeLateWork(timeBatch) {
-  const seconds = [], timerSeconds = [];
+  const seconds = [], timerSeconds = [], callSeconds = [];
   for (let call = 0; call < calls; ++call) {
     await sleep(call === 0 ? maxWaitMs / 10 : 0);  // The tool's own first call may have left work, too.
     startClock();
     const restoreRaces = watchRaces();
     const elapsed = timeBatch(1);
     if (typeof elapsed === "number") work.stopClock();
-    await elapsed;
+    callSeconds.push(await elapsed);
     work.stopClock();
     restoreRaces();
     await nextTurn();
@@ -181,5 +181,5 @@ export async function timeLateWork(timeBatch) {
     timerSeconds.push(work.lostTimerSeconds);
   }
   work.end();
-  return report({seconds: median(seconds), timer_seconds: median(timerSeconds)});
+  return report({seconds: median(seconds), timer_seconds: median(timerSeconds), call_seconds: median(callSeconds)});
 }

@@ -239,6 +239,13 @@ def pytest_sessionstart(session: Any) -> None:
         patch_calibration(BenchmarkFixture)
 
 
+@pytest.hookimpl(trylast=True)
+def pytest_make_parametrize_id(config: Any, val: Any) -> Any:
+    """pytest 9.2 numbers a text of over 100 characters. A path's length depends on where its version was built, but its name mustn't."""
+    is_path_in_project = isinstance(val, str) and str(config.rootdir) in val
+    return val.encode("unicode_escape").decode() if is_path_in_project and len(val) > 100 else None
+
+
 def is_benchmark(item: Any) -> bool:
     names = set(getattr(item, "fixturenames", ()))
     if item.config.getoption("codspeed", False):
