@@ -1,12 +1,15 @@
 // Samples the batches with V8's profiler if swarmperf asks for that (harness/profile/stack_sampler.h).
 import {appendFileSync} from "node:fs";
 import {fileURLToPath} from "node:url";
+import {setFlagsFromString} from "node:v8";
 
 import {originalPlace} from "./source_maps.mjs";
 
 /** @typedef {import("node:inspector").Profiler.ProfileNode} ProfileNode */
 
 const file = process.env.SWARMPERF_STACKS ?? "";
+// V8 inlines small WebAssembly functions into their callers, which would then be charged for their time.
+if (file) setFlagsFromString("--no-wasm-inlining");
 const intervalMicroseconds = 500;
 const hostFolder = new URL(".", import.meta.url).href;
 
