@@ -8,8 +8,9 @@ import {originalPlace} from "./source_maps.mjs";
 /** @typedef {import("node:inspector").Profiler.ProfileNode} ProfileNode */
 
 const file = process.env.SWARMPERF_STACKS ?? "";
-// V8 inlines small WebAssembly functions into their callers, which would then be charged for their time.
-if (file) setFlagsFromString("--no-wasm-inlining");
+// V8 inlines small functions into their callers, which would then be charged for their time.
+// Since Node 24, it does that in any WebAssembly module. It crashes if only the second of these flags is set.
+if (file && parseInt(process.versions.node) >= 24) setFlagsFromString("--no-wasm-inlining-call-indirect --no-wasm-inlining");
 const intervalMicroseconds = 500;
 const hostFolder = new URL(".", import.meta.url).href;
 

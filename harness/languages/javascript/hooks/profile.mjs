@@ -10,7 +10,9 @@ import {findImporters} from "./importers.mjs";
 const {SWARMPERF_STACKS: file, SWARMPERF_SERVER: isServer} = process.env;
 const interval = 500;  // microseconds
 // V8 inlines small functions into their callers, which would then be charged for their time.
-if (file) for (const engine of ["turbo", "maglev", "wasm"]) setFlagsFromString(`--no-${engine}-inlining`);
+if (file) for (const engine of ["turbo", "maglev"]) setFlagsFromString(`--no-${engine}-inlining`);
+// Since Node 24, it does that in any WebAssembly module. It crashes if only the second of these flags is set.
+if (file && parseInt(process.versions.node) >= 24) setFlagsFromString("--no-wasm-inlining-call-indirect --no-wasm-inlining");
 const maxLineLength = 400;  // A longer line is assumed to hold several statements of the original source.
 const ownFolder = new URL(".", import.meta.url).href;
 // Matches these hooks and the tool that they wrap.
