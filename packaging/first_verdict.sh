@@ -53,6 +53,8 @@ try() { # KIND
       ;;
     dev)
       apt-get install --yes "$packages"/libswarmperf-dev_*_"$debian_processor".deb
+      "$sources/../ci/toolchain" "$PWD/tools"
+      PATH=$PWD/tools/bin:$PATH
       cmake -S "$sources/fixture/consumer" -B build -DWAY=package -DCOMPONENTS=bench
       cmake --build build
       build/use_bench --benchmark_list_tests | grep consumer/sum
@@ -65,7 +67,8 @@ try() { # KIND
 }
 
 declare -A before=([archive]=xz-utils [script]="ca-certificates curl xz-utils" [deb]="" [pip]=python3-venv [npm]="nodejs npm"
-  [dev]="cmake g++ make" [gate]="xz-utils cmake g++ git libbenchmark-dev lld ninja-build")
+  [dev]=make [gate]="xz-utils cmake g++ git libbenchmark-dev lld ninja-build")
+if command -v npm > /dev/null; then before[npm]=; fi  # Node's own package conflicts with Debian's npm.
 status=0
 for kind in "${kinds[@]}"; do
   if [[ $kind == dev ]] && dpkg --compare-versions "$(getconf GNU_LIBC_VERSION | cut -d ' ' -f 2)" lt 2.36; then
