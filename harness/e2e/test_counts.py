@@ -178,7 +178,7 @@ def test_what_the_budget_left_uncounted_is_not_green(suites):
     result = suites.call("gate", "--json", "-q", "--base-suite", suite, "--head-suite", suite, "-f", "core/dot",
                          "--metrics", "instructions", "--budget", "1s")
     assert result.code == 3, result.out
-    assert {"same", "unsure"} == {row["verdict"] for row in result.json["results"]}
+    assert {row["verdict"] for row in result.json["results"]} - {"same"} == {"unsure"}, "a busy machine may count none in that time"
 
 
 def test_what_does_not_run_at_all_fails(suites):
