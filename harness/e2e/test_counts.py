@@ -226,7 +226,7 @@ def test_a_plain_google_benchmark_is_counted_in_its_loop(benchmarks):
     assert 3000 < once["base"] < 8000, "an iteration alone, neither its setup nor what starts the loop"
     assert once["head"] / once["base"] == pytest.approx(1.03, abs=0.002) and once["verdict"] == "slower"
     assert "in spin(long)" in once["note"], "the function that the work moved in"
-    assert found["tiny", "instructions"]["base"] < 6, "only the loop's own instructions"
+    assert found["tiny", "instructions"]["base"] < 5.01, "g++ 16 compiles this loop to five instructions"
     assert found["tiny", "instructions"]["verdict"] == "same"
     assert found["kept", "allocations"]["base"] == found["kept", "allocations"]["head"] == 1
     assert found["fixed/iterations:50", "instructions"]["base"] == pytest.approx(once["base"], abs=0.5)
