@@ -5,10 +5,15 @@ import {namedError} from "./agent_errors.mjs";
 import {timers} from "./agent_timers.mjs";
 
 /**
+ * @typedef {object} Excess what the watchdog finds in a worker that's beyond its limit (node_memory_watchdog.mjs)
+ * @property {number} memory the live bytes
+ * @property {boolean} isStuck whether the worker has used up its grace period without reaching its own check
+ * @property {number} tag marks the code that's to blame if the worker is stuck, and is 0 if that's unknown
  * @typedef {object} WorkerMemory
  * @property {() => number} read returns the bytes of this thread's heap and of the buffers that V8 reports, with their garbage
  * @property {(type: "minor" | "major") => void} collect collects the young garbage, or all of it
- * @property {(measure: () => number) => void} offer lets the main thread call this function in the middle of a turn
+ * @property {() => number} cpuMs returns the processor time that this thread has used
+ * @property {(measure: () => Excess | null) => void} offer lets the main thread call this function in the middle of a turn
  * @property {() => void} exit ends the worker at once
  */
 
@@ -18,6 +23,8 @@ const pressureShare = 0.85;
 export const memoryStepShare = 0.05;
 /** To make space for stalled senders, garbage is collected at most this often. */
 const reliefCollectionMs = 1000;
+/** A worker beyond its limit gets this much processor time to reach its own check. On the clock, a busy machine would use that time up. */
+const graceCpuMs = 20;
 
 /** @param {number} memory @param {number} limit */
 export const memoryLimitError = (memory, limit) => namedError("MemoryLimitError",
@@ -32,6 +39,10 @@ export class MemoryBudget {
   #lastReliefCollectionMs = -Infinity;
   /** The tag of the code that has taken the worker beyond its limit since the last check, if code is traced. @type {number | null} */
   #exceedingTag = null;
+  /** This is set if the watchdog has found too much memory since the last check. @type {{memory: number, endCpuMs: number} | null} */
+  #grace = null;
+  /** Whether a check is running, and isn't calling the agents' listeners. */
+  #isChecking = false;
   /** Whether a handler may have run since the last check. If the worker dies in a check, a message is then to blame. */
   hasHandlerRun = false;
   isExceeded = false;
@@ -48,10 +59,13 @@ export class MemoryBudget {
 
   /** Runs before each time slice, and never during a turn. */
   check() {
+    this.#isChecking = true;
+    this.#grace = null;
     this.#host.flags.countMemoryCheck();
     if (this.#reaches(this.#threshold)) this.#relieve();
     this.hasHandlerRun = false;
     this.#exceedingTag = null;
+    this.#isChecking = false;
   }
 
   /** @param {number} tag marks the code that has just run (agent_recovery.mjs) */
@@ -59,11 +73,24 @@ export class MemoryBudget {
     if (this.#exceedingTag === null && this.#read() > this.#limit) this.#exceedingTag = tag;
   }
 
-  /** On a busy machine, the watchdog may end the worker between a turn and the next check, so it needs that turn's tag, too. */
+  /**
+   * This interrupts any code. A worker that's merely slow looks as silent as a stuck one, and may be in the middle of reading a message.
+   * It must reach its own check, because only that can warn the agents, and blame a message that hasn't begun.
+   * @returns {Excess | null}
+   */
   #measureForWatchdog() {
-    const memory = this.#reaches(this.#limit) ? this.#liveBytes() : 0;
-    if (memory > this.#limit) this.#host.flags.activeTag ||= this.#exceedingTag ?? 0;
-    return memory;
+    if (this.#isChecking) return null;
+    const grace = this.#grace, limit = this.#limit;
+    if (grace !== null && this.#memory.cpuMs() < grace.endCpuMs) return {memory: grace.memory, isStuck: false, tag: 0};
+    const memory = this.#reaches(limit) ? this.#liveBytes() : 0;
+    if (memory <= limit) return this.#grace = null;
+    if (grace === null) {
+      this.#grace = {memory, endCpuMs: this.#memory.cpuMs() + graceCpuMs};
+      return {memory, isStuck: false, tag: 0};
+    }
+    // Code that runs for long without allocating may just have followed the code that passed the limit.
+    const {activeTag} = this.#host.flags, isGrowing = memory - grace.memory >= memoryStepShare * limit;
+    return {memory, isStuck: true, tag: isGrowing && activeTag !== 0 ? activeTag : this.#exceedingTag ?? activeTag};
   }
 
   #relieve() {
@@ -71,7 +98,10 @@ export class MemoryBudget {
     let memory = this.#liveBytes();
     if (memory >= pressureShare * limit) {
       host.tellMain({kind: "memoryPressure", memory});
+      this.#isChecking = false;  // A listener can run away like any other code of an agent.
       const hasListeners = [...host.agents.values()].map((runner) => runner.onMemoryPressure({worker: host.peers.index, memory, limit}));
+      this.#isChecking = true;
+      this.#grace = null;
       if (hasListeners.includes(true)) memory = this.#liveBytes();
     }
     this.#threshold = Math.max(pressureShare * limit, memory + memoryStepShare * limit);

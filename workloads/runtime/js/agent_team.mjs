@@ -306,7 +306,7 @@ export class Team {
     const dead = this.#threads[index];
     this.#steps.releaseAll(dead);
     if (!dead.isReady) return this.#onFailedStart(index, reason);
-    const {culprit, next} = dead.suspects.judge(dead.exitState, dead.flags.activeTag), pauseMs = this.#policies[index].onDeath(dead.exitState);
+    const {culprit, next} = dead.suspects.judge(dead.exitState, dead.fatalTag), pauseMs = this.#policies[index].onDeath(dead.exitState);
     const hadAgents = this.#supervisor.hasAgentsOn(index);
     dead.stop();
     if (pauseMs === null) {

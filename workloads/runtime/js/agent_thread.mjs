@@ -6,7 +6,8 @@ import {memoryCheckMs, memoryLimitError, memoryStepShare} from "./agent_memory.m
 import {timers} from "./agent_timers.mjs";
 import {WorkerFlags} from "./agent_worker_flags.mjs";
 
-/** @typedef {{limit: number, stepBytes: number, intervalMs: number}} MemoryWatch */
+/** @typedef {{stepBytes: number, intervalMs: number}} MemoryWatch */
+/** @typedef {import("./agent_memory.mjs").Excess} Excess */
 
 const minStartTimeoutMs = 60_000;  // A worker gets at least this long to load its script.
 const statsTimeoutMs = 1000;
@@ -17,7 +18,7 @@ const countsTimeoutMs = 1000;  // A worker whose agents don't clean up gets this
  * @property {(message: unknown, transfer?: any[]) => void} post
  * @property {(reason: Error) => void} kill ends the worker, and calls `onExit` once its last messages have arrived
  * @property {() => unknown} stop
- * @property {(flags: WorkerFlags, watch: MemoryWatch) => Promise<number>} [watchMemory] resolves to the worker's bytes if a long turn exceeds the limit
+ * @property {(flags: WorkerFlags, watch: MemoryWatch) => Promise<Excess | null>} [watchMemory] resolves if a long turn exceeds the limit
  * @typedef {{memory: number | null, mailboxes: Map<number, number>}} ThreadStats
  * @typedef {{onMessage: (message: any) => void, onUnreadable: () => void, onExit: (reason: unknown) => void}} WorkerEvents
  * @typedef {(createWorker: (() => unknown) | null, events: WorkerEvents) => WorkerHandle} StartWorker
@@ -51,6 +52,8 @@ export class WorkerThread {
   exitReason = null;
   /** The messages that the worker had left when it was closed. @type {import("./agent_close_count.mjs").MessageCounts | null} */
   counts = null;
+  /** The tag that the watchdog has blamed. The worker may go on to other code before it ends. @type {number | null} */
+  #blamedTag = null;
   /** @type {WorkerHandle | null} */
   #worker = null;
   #isStopped = false;
@@ -68,6 +71,9 @@ export class WorkerThread {
     this.name = name;
     this.suspects = suspects;
   }
+
+  /** The tag of the code that has killed the worker (agent_blame.mjs). */
+  get fatalTag() { return this.#blamedTag ?? this.flags.activeTag; }
 
   /**
    * @param {(events: WorkerEvents) => WorkerHandle} startWorker @param {string | null} script
@@ -109,8 +115,11 @@ export class WorkerThread {
     });
     const limit = options.memoryLimit;
     if (limit !== Infinity) {
-      worker.watchMemory?.(this.flags, {limit, stepBytes: memoryStepShare * limit, intervalMs: memoryCheckMs})
-        .then((bytes) => bytes > 0 && worker.kill(memoryLimitError(bytes, limit)));
+      worker.watchMemory?.(this.flags, {stepBytes: memoryStepShare * limit, intervalMs: memoryCheckMs}).then((excess) => {
+        if (excess === null) return;
+        if (this.isReady) this.#blamedTag = excess.tag;  // Otherwise, the next attempt to load the script would inherit it.
+        worker.kill(memoryLimitError(excess.memory, limit));
+      });
     }
   }
 

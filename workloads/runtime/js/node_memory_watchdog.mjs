@@ -3,10 +3,14 @@
 // process grows and a worker is silent. Every program loads this file, so it imports nothing of the agents.
 import {nodeTimers} from "./node_timers.mjs";
 
-const answerTimeoutMs = 10_000;  // A thread that's stuck in a system call can't be interrupted.
-const request = JSON.stringify({id: 1, method: "Runtime.evaluate", params: {expression: 'globalThis[Symbol.for("swarmperf.memory")]?.()'}});
+/** @typedef {import("./agent_memory.mjs").Excess} Excess */
 
-/** Resolves to the worker's live bytes if they may be beyond the limit, and otherwise to 0. @param {number} threadId @returns {Promise<number>} */
+/** Each answer takes some processor time, so a worker that blocks in Atomics.wait() also uses its grace period up. */
+const gracePollMs = 10;
+const answerTimeoutMs = 10_000;  // A thread that's stuck in a system call can't be interrupted.
+const request = JSON.stringify({id: 1, method: "Runtime.evaluate", params: {expression: 'globalThis[Symbol.for("swarmperf.memory")]?.()', returnByValue: true}});
+
+/** Resolves to null unless the worker is beyond its limit. @param {number} threadId @returns {Promise<Excess | null>} */
 async function measureBusyWorker(threadId) {
   const {Session} = await import("node:inspector"), session = new Session();
   session.connect();
@@ -18,10 +22,10 @@ async function measureBusyWorker(threadId) {
         if (Number(/\d+/.exec(workerInfo.title)) !== threadId) return;
         session.post("NodeWorker.sendMessageToWorker", {sessionId: ownSessionId = sessionId, message: request});
       });
-      session.on("NodeWorker.receivedMessageFromWorker", ({params}) => resolve(JSON.parse(params.message).result?.result?.value ?? 0));
-      session.on("NodeWorker.detachedFromWorker", ({params}) => { if (params.sessionId === ownSessionId) resolve(0); });
+      session.on("NodeWorker.receivedMessageFromWorker", ({params}) => resolve(JSON.parse(params.message).result?.result?.value ?? null));
+      session.on("NodeWorker.detachedFromWorker", ({params}) => { if (params.sessionId === ownSessionId) resolve(null); });
       session.post("NodeWorker.enable", {waitForDebuggerOnStart: false});
-      nodeTimers.sleep(answerTimeoutMs).then(() => resolve(0));
+      nodeTimers.sleep(answerTimeoutMs).then(() => resolve(null));
     });
   } finally {
     session.disconnect();
@@ -29,22 +33,26 @@ async function measureBusyWorker(threadId) {
 }
 
 /**
- * Resolves to the bytes of a busy worker once they're beyond its limit, or to 0 when it has ended.
+ * Resolves once a worker is stuck beyond its limit, or to null when it has ended.
  * @param {import("node:worker_threads").Worker} worker @param {import("./agent_worker_flags.mjs").WorkerFlags} flags
  * @param {import("./agent_thread.mjs").MemoryWatch} watch
  */
-export async function watchMemory(worker, flags, {limit, stepBytes, intervalMs}) {
-  for (let checks = -1, baseline = 0; ;) {
-    await nodeTimers.sleep(intervalMs);
-    if (flags.hasDied || worker.threadId < 0) return 0;
+export async function watchMemory(worker, flags, {stepBytes, intervalMs}) {
+  for (let checks = -1, baseline = 0, previous = process.memoryUsage.rss(), isInGrace = false; ;) {
+    await nodeTimers.sleep(isInGrace ? gracePollMs : intervalMs);
+    if (flags.hasDied || worker.threadId < 0) return null;
     const resident = process.memoryUsage.rss(), isSilent = flags.memoryChecks === checks;
     checks = flags.memoryChecks;
-    baseline = isSilent ? Math.min(baseline, resident) : resident;
-    if (resident - baseline < stepBytes) continue;
+    // If this thread has been held up, a turn may have allocated all its memory between the worker's last check and this sample.
+    baseline = Math.min(isSilent ? baseline : previous, resident);
+    previous = resident;
+    isInGrace &&= isSilent;
+    if (!isSilent || (!isInGrace && resident - baseline < stepBytes)) continue;
     baseline = resident;
     // Node may be built without the inspector, or forbid it. Then `turnLimit` still ends the handler.
-    const memory = await measureBusyWorker(worker.threadId).catch(() => 0);
+    const excess = await measureBusyWorker(worker.threadId).catch(() => null);
     // If the worker has finished its turn meanwhile, its agents get their chance to drop data.
-    if (memory > limit && flags.memoryChecks === checks) return memory;
+    if (excess?.isStuck && flags.memoryChecks === checks) return excess;
+    isInGrace = excess !== null;
   }
 }

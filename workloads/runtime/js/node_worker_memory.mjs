@@ -32,6 +32,10 @@ export const nodeWorkerMemory = {
     else collector({type});
     collector({type: "minor"});  // V8 frees dead buffers in the background, and only a further collection waits for that.
   },
+  cpuMs() {
+    const {user, system} = process.threadCpuUsage();
+    return (user + system) / 1000;
+  },
   offer: (measure) => void Object.defineProperty(globalThis, Symbol.for("swarmperf.memory"), {value: measure}),
   exit: () => process.exit(1),
 };
