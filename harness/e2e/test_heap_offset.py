@@ -82,6 +82,8 @@ def test_the_malloc_offset_varies_between_pairs(project, name):
 def test_the_go_heap_offset_varies_between_pairs(project):
     project.git("rm", "-r", "--quiet", ".")  # Go would treat the C++ files as part of the package
     project.write(go_dot_mod="module example.org/work\n\ngo 1.16\n", work_test_dot_go=GO)
+    # Each of Go's processors has its own pages. With several, as in the plain pair, the place depends on which one the scheduler picks.
+    project.environment["GOMAXPROCS"] = "1"
     assert_moved(compare(project, "go test -c -o bench .", "go"))
 
 
