@@ -201,8 +201,8 @@ class Stacks {
 function writeStacks(session, {nodes, startTime, endTime}, isWholeProgram) {
   const stacks = new Stacks(session, nodes, isWholeProgram), sampled = nodes.filter((node) => node.hitCount);
   const ticksOf = (some) => some.reduce((sum, node) => sum + node.hitCount, 0);
-  // A whole program's samples are compared with its elapsed time, and V8 takes fewer than it's asked for.
-  const tickSeconds = (isWholeProgram ? (endTime - startTime) / ticksOf(sampled) : interval) / 1e6;
+  // A whole program's samples are compared with its elapsed time, and V8 takes fewer than it's asked for: on a busy machine, perhaps none.
+  const tickSeconds = (isWholeProgram ? (endTime - startTime) / (ticksOf(sampled) || 1) : interval) / 1e6;
   const loading = new Set(sampled.filter((node) => stacks.isLoading(node)));
   const isLeftOut = (node) => loading.has(node) || (isServer && node.callFrame.functionName === "(idle)");
   const all = [...sampled.flatMap((node) => (isLeftOut(node) ? [] : stacks.of(node))), ...isServer ? [] : stacks.ofLoading(ticksOf([...loading]))];
