@@ -204,13 +204,14 @@ func BenchmarkLeak(b *testing.B) {
 
 
 def node_worker():
+    """The kernel also counts the worker's young generation. At its usual size, that outweighs the leak of the few calls on a busy machine."""
     return *test_leaks.tinybench()[:3], {"worker.mjs": """import {parentPort} from "node:worker_threads";
 const kept = [];
 parentPort.on("message", () => parentPort.postMessage(kept.push(new Array(8192).fill(0.5)) && (NEW || kept.pop().length)));
 """, "bench.mjs": """import {once} from "node:events";
 import {Worker} from "node:worker_threads";
 import {Bench} from "tinybench";
-const worker = new Worker(new URL("worker.mjs", import.meta.url));
+const worker = new Worker(new URL("worker.mjs", import.meta.url), {resourceLimits: {maxYoungGenerationSizeMb: 1}});
 await new Bench().add("leak", async () => { worker.postMessage(0); await once(worker, "message"); }).run();
 await worker.terminate();
 """}
