@@ -104,7 +104,8 @@ DOORS = {
 
 # What nothing but tests names, and is there for them or to be run by hand.
 FOR_TESTS_OR_BY_HAND = re.compile(r"(kernels|harness/(git|compare|impact)|workloads/runtime(/llm)?)/testing\.h"
-                                  r"|harness/e2e/(history_store|json_page|manual_project|team_model)\.py|harness/process/protocol/example_suite\.py"
+                                  r"|harness/e2e/(history_store|json_page|made_up_suites|manual_project|team_model)\.py"
+                                  r"|harness/process/protocol/example_suite\.py"
                                   r"|workloads/runtime/js/fixture/package\.mjs|workloads/wasm/(page_times|second_worker)\.mjs"
                                   r"|scripts/(publish_figures|system_files)\.py|reports/demo\.py|ci/studies/(drift_bound|trend_few|trend_kinds)\.py"
                                   r"|docs/examples/words/words\.h|workloads/runtime/signatures/shifted_signer\.h")
