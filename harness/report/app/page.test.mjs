@@ -238,6 +238,21 @@ test("a trend's axis has commits and tags, and benchmarks without a change share
   assert.match(await page.locator("figcaption").first().textContent(), /same code as at an earlier point/);
 });
 
+test("a trend charts each category on each platform, and counts a benchmark once", async (t) => {
+  const names = ["core/dot", "core/gemm", "memory/heap", "memory/tiers", "wasm/load"];
+  const facts = {...history({commits: 12, count: 10, name: (i) => names[i >> 1]}), is_backfill: true};
+  facts.benchmarks.forEach((one, i) => Object.assign(one, {primary: true, metric: "time", platform: i % 2 ? "node" : "native"}));
+  facts.benchmarks.splice(8, 1);  // Only Node loads modules.
+  facts.benchmarks.push({...facts.benchmarks[2], id: "b-10", primary: false, metric: "peak", change: "+9 %"});
+  write("categories", facts);
+  const page = await open(t, "categories");
+  const charts = await page.locator(".trends .card").evaluateAll((cards) =>
+    cards.map((card) => [...card.querySelectorAll("h3, p > a")].map(({textContent}) => textContent).join(", ")));
+  assert.deepEqual(charts, ["core/dot time, native, node", "core/gemm peak, native", "memory/heap time, native, node", "wasm/load time, node"]);
+  assert.equal(await page.locator("#steady h2").textContent(), "No change in 3 benchmarks");
+  assert.deepEqual(await page.locator("#steady .name").allTextContents(), names.slice(2));
+});
+
 test("an axis covers the intervals and the pairs that it draws", async (t) => {
   const page = await open(t, "anchored");
   await page.locator("canvas").first().waitFor();

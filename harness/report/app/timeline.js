@@ -1,4 +1,4 @@
-// Begins the page of a history: a table of what changed at which commit, and then a chart of each benchmark that changed, by category.
+// Begins the page of a history: a table of what changed at which commit, and then the charts of each category of benchmarks.
 
 // Lists open slowdowns first, and otherwise the newest change. A speed-up that only undid a slowdown stands in that one's row.
 function timeline() {
@@ -32,22 +32,33 @@ function hasCategories() {
   return Boolean(facts.is_backfill) && charted.length > 1 && charted.length <= 80;
 }
 
+const groupedBy = (list, keyOf) => [...new Set(list.map(keyOf))].map((key) => list.filter((one) => keyOf(one) === key));
+
+// Each category charts its benchmarks that changed. If that leaves out a platform, the first benchmark that has it gets a chart, too.
 function historyByCategory() {
   if (!hasCategories()) return undefined;
-  /** @type {Map<string, Map<string, any[]>>} */
-  const categories = new Map();
   const all = chartedHistories().sort((a, b) => a.name.localeCompare(b.name, "en", {numeric: true}) || a.platform.localeCompare(b.platform));
-  const hasChanged = ({name, metric}) => all.some((one) => one.name === name && one.metric === metric && one.changes.some(({counts}) => counts));
-  const steady = all.filter((one) => !hasChanged(one));
-  for (const one of all.filter(hasChanged)) {
-    const category = one.name.includes("/") ? one.name.split("/")[0] : "Benchmarks", key = `${one.name}\n${one.metric}`;
-    const rows = categories.get(category) ?? new Map();
-    categories.set(category, rows.set(key, [...rows.get(key) ?? [], one]));
-  }
+  const figures = groupedBy(all, ({name, metric}) => `${name}\n${metric}`);
+  const categoryOf = ([{name}]) => name.includes("/") ? name.split("/")[0] : "Benchmarks";
+  const hasChanged = ({change, changes}) => change || changes.some(({counts}) => counts);
   const chart = (one) => make("div", make("p", make("a", {href: `#${one.id}`}, one.platform), " ", make("b", one.value)), historyChart(one, {height: 170}));
   const card = (/** @type {any[]} */ platforms) => make(platforms.length > 1 ? "section.card.whole" : "section.card",
     make("h3", nameOf(platforms[0].name, 100), make("span.muted", ` ${platforms[0].metric}`)), make("div.platforms", platforms.map(chart)));
-  const overview = steady.length > 0 && make("section.card", {id: "steady"}, make("h2", `No change in ${counted(steady.length, "benchmark")}`),
-    make("ul.overview", steady.map((one) => make("li", make("span", listed(one)), drawnLater(one), make("b", one.value)))));
-  return [[...categories].map(([name, rows]) => make("section.category.trends", make("h2", name), make("div", [...rows.values()].map(card)))), overview];
+  const category = (own) => {
+    const shown = new Set(own.filter((platforms) => platforms.some(hasChanged)));
+    for (const platforms of own.filter(([{primary}]) => primary).sort((a, b) => b.length - a.length)) {
+      const charted = [...shown].flat().map(({platform}) => platform);
+      if (platforms.some(({platform}) => !charted.includes(platform))) shown.add(platforms);
+    }
+    return make("section.category.trends", make("h2", categoryOf(own[0])), make("div", own.filter((platforms) => shown.has(platforms)).map(card)));
+  };
+  const changed = new Set(benchmarks.filter(hasChanged).map(({name}) => name));
+  return [groupedBy(figures, categoryOf).map(category), steadyBenchmarks(all.filter(({name}) => !changed.has(name)))];
+}
+
+// A benchmark counts once, as in the headline, however many platforms and metrics it has.
+function steadyBenchmarks(histories) {
+  const steady = groupedBy(histories, ({name}) => name);
+  const row = (own) => make("li", listed({...own[0], about: ""}), own.map((one) => [make("small", one.about || one.platform), drawnLater(one), make("b", one.value)]));
+  return steady.length > 0 && make("section.card", {id: "steady"}, make("h2", `No change in ${counted(steady.length, "benchmark")}`), make("ul.overview", steady.map(row)));
 }
