@@ -44,7 +44,7 @@ jobs:
           path: ~/.cache/swarmperf
           key: swarmperf-builds-none # A key that begins a saved one would match it, instead of the newest.
           restore-keys: swarmperf-builds-
-      - name: measure this commit and those that were skipped, and look at the history
+      - name: measure the newest change and the points that are missing, and look at the history
         timeout-minutes: 100 # This leaves time to save the commits that are finished.
         run: |
           scripts/trend --keep-builds 3
