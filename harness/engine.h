@@ -12,7 +12,7 @@
 #pragma once
 
 #include "harness/bisect/bisect_search.h"
-#include "harness/compare/comparison_result.h"
+#include "harness/model/comparison_result.h"
 #include "harness/profile/profiling.h"
 #include "harness/record/backfill_range.h"
 #include "harness/record/single_run.h"

@@ -52,7 +52,7 @@ class Store:
                    "started_ns": self.clock_ns,
                    "ended_ns": self.clock_ns + 252_000_000_000 if state == "done" else None,
                    "process": 1, "process_started": 1, "seed": 42, "base": self.build(base) if base else None,
-                   "head": self.build(head), "tool": "0.1.0",
+                   "head": self.build(head), "tool": "0.1.0", "outcome": "{}",
                    "details": json.dumps({"arguments": [kind, "--budget", "90s"], "environment": {"load": 0.4}})}
         return self.row("session", **{**columns, **more})
 
@@ -125,7 +125,8 @@ class Store:
                    "severity": "" if (word or found) != "slower" else "critical" if change > 0.1 else "warning",
                    "pairs": len(base), "base_median": float(np.median(base)), "head_median": float(np.median(head)),
                    "change": change, "lo": lo, "hi": hi, "error": ERROR, "p": 0.004, "tolerance": 0.05,
-                   "detectable": (hi - lo) / 2, "confirmed": None, "note": "", **more}
+                   "detectable": (hi - lo) / 2, "confirmed": None, "note": "", "base_values": base.astype("<f8").tobytes(),
+                   "head_values": head.astype("<f8").tobytes(), "differences": np.log(head / base).astype("<f8").tobytes(), **more}
         return self.row("verdict", **columns)
 
     def close(self) -> None:

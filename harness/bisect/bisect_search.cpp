@@ -305,7 +305,7 @@ class BisectSearch {
       step.verdict->unmeasured = Unmeasured::failed;
     }
     if (!is_slower_or_faster(*step.verdict) && step.verdict->verdict != VerdictKind::same) {
-      step.why = step.verdict->verdict + (step.verdict->note.empty() ? "" : ": " + step.verdict->note);
+      step.why = step.verdict->verdict + (step.verdict->note.empty() ? "" : ": " + step.verdict->note.text());
     } else if (comparison.session.conclusion.self_check == SelfCheck::failed) {
       step.why = "the self-check of the session failed";
     }

@@ -5,7 +5,6 @@
 #include <exception>
 #include <memory>
 #include <optional>
-#include <span>
 
 #include "harness/bisect/limited_bisection.h"
 #include "harness/builds/build_time.h"
@@ -17,7 +16,6 @@
 #include "harness/store/store.h"
 #include "harness/support/error.h"
 #include "harness/support/temporary.h"
-#include "harness/text/cause_finding.h"
 
 namespace harness {
 namespace {
@@ -73,19 +71,16 @@ void bisect_worst_cause(ComparisonResult& result, const Request& request, Tools&
   // `bisect` builds commits in the usual way, and can't take files from another version.
   if (request.layout || !request.head_files.empty()) return;
   if (request.base.kind != Source::Kind::ref || result.base.dirty || result.head.dirty) return;
-  for (Finding& finding : result.findings) {
-    std::optional<Cause> cause = cause_in(finding);
+  for (const Verdict& verdict : worst_first(result.verdicts)) {
+    std::optional<Cause> cause = verdict.cause;
     if (!cause || cause->commit) continue;
-    const auto verdict = std::ranges::find_if(
-        result.verdicts, [&](const Verdict& v) { return cause_for(v, std::span(&finding, 1)).has_value(); });
-    if (verdict == result.verdicts.end()) continue;
     try {
-      cause->commit = bisected_commit(result, *verdict, request, tools, measuring_s, limit_s);
+      cause->commit = bisected_commit(result, verdict, request, tools, measuring_s, limit_s);
     } catch (const std::exception&) {
       // A failed search must never replace the verdict. The user is shown the bisect command instead.
       throw_if_interrupted();
     }
-    finding = finding_of(*cause);
+    set_cause(result.verdicts, *cause);
     return;
   }
 }

@@ -2,7 +2,7 @@
 // identify that commit.
 #pragma once
 
-#include "harness/compare/comparison_result.h"
+#include "harness/model/comparison_result.h"
 #include "harness/versions/measurement_tools.h"
 #include "harness/versions/request.h"
 

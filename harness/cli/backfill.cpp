@@ -38,7 +38,7 @@ void for_each_step(const Backfilled& filled, const auto& visit) {
   for (const ComparisonResult& step : filled.steps) {
     for (const Verdict& verdict : step.verdicts) {
       if (verdict.confirmed.value_or(false) && verdict.verdict != VerdictKind::same)
-        visit(step, verdict, cause_for(verdict, step.findings));
+        visit(step, verdict, verdict.cause);
     }
   }
 }

@@ -15,6 +15,7 @@
 #include "harness/runs/history_branch.h"
 #include "harness/store/exported_code_hashes.h"
 #include "harness/store/journal.h"
+#include "harness/store/json_columns.h"
 #include "harness/store/store.h"
 #include "harness/text/command_line.h"
 #include "harness/text/file_writer.h"
@@ -99,8 +100,10 @@ class Reader {
       if (session.parent == s.id) record.parent_uuid = s.uuid;
     }
     record.launches = store_.launches(session.id);
-    record.verdicts = store_.verdicts(session.id);
-    record.findings = store_.findings(session.id);
+    ComparisonResult result = store_.load(session);
+    record.outcome = json_column<ComparisonOutcome>(result);
+    record.verdicts = std::move(result.verdicts);
+    record.findings = std::move(result.findings);
     carry_code(record.session.base);
     carry_code(record.session.head);
     return record;

@@ -38,14 +38,7 @@ harness::ComparisonResult last_gate(const std::string& database, bool of_any_cha
                     " has no finished gate of this change; run swarmperf gate first. If the gate ran in CI, "
                     "copy the complete command from its log or its comment");
   }
-  const auto result_of_gate = [&](const Session& s) {
-    return ComparisonResult{s, *s.base, *s.head, store->verdicts(s.id), {}, {}, {}};
-  };
-  ComparisonResult result = result_of_gate(*last);
-  for (const Session& s : gates) {
-    if (s.parent == last->id) result.since_release.push_back(result_of_gate(s));
-  }
-  return result;
+  return store->load(*last);
 }
 
 }  // namespace cli

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "harness/compare/comparison_result.h"
+#include "harness/model/comparison_result.h"
 
 namespace cli {
 

@@ -19,7 +19,6 @@
 #include "harness/store/shared/address.h"
 #include "harness/store/store.h"
 #include "harness/text/build_label.h"
-#include "harness/text/cause_finding.h"
 #include "harness/text/command_line.h"
 #include "harness/text/command_pair.h"
 #include "harness/text/effect_text.h"
@@ -80,22 +79,15 @@ std::string next_step(std::vector<Session> sessions, Store& store) {
     return s.base && s.head && (s.kind == SessionKind::gate || s.kind == SessionKind::ab);
   });
   if (newest == sessions.rend() || search_record_in(store.findings(newest->parent.value_or(newest->id)))) return "";
-  const ComparisonResult compared{.session = *newest,
-                                  .base = *newest->base,
-                                  .head = *newest->head,
-                                  .verdicts = store.verdicts(newest->id),
-                                  .findings = store.findings(newest->id),
-                                  .doubts = {},
-                                  .exits = {}};
-  const std::vector<screens::NextStep> steps = screens::next_steps(compared, compared.verdicts, true);
+  const ComparisonResult compared = store.load(*newest);
+  const std::vector<screens::NextStep> steps = screens::next_steps(compared, worst_first(compared.verdicts), true);
   return steps.empty() ? "" : fmt::format("\n{}: {}\n", steps[0].title, steps[0].command);
 }
 
 // Returns "; cause: parse" for the worst slowdown whose function was found.
-std::string cause_remark(const std::vector<Finding>& findings) {
-  for (const Finding& finding : findings) {
-    const std::optional<Cause> cause = cause_in(finding);
-    if (cause && !cause->function.empty()) return "; cause: " + cause->function;
+std::string cause_remark(const ComparisonResult& result) {
+  for (const Cause& cause : result.profiled_cause ? std::vector{*result.profiled_cause} : causes_of(result.verdicts)) {
+    if (!cause.function.empty()) return "; cause: " + cause.function;
   }
   return "";
 }
@@ -164,16 +156,16 @@ Exit log_verb(const LogOptions& options) {
   std::set<std::string> machines;
   nlohmann::json results = nlohmann::json::array();
   for (const Session& s : sessions) {
-    const std::vector<Verdict> verdicts = store->verdicts(s.id);
+    const ComparisonResult stored = store->load(s);
+    const std::vector<Verdict>& verdicts = stored.verdicts;
     const std::string found = verdicts.empty() ? "" : gate::counts(verdicts);
     results.push_back(json_of(s, found));
-    const std::vector<Finding> findings = store->findings(s.id);
     rows.push_back({fmt::format("#{}", s.id), date_of(s.started_ns), s.kind,
                     s.state == SessionState::done ? "" : s.state.text(), name_of(s.base), name_of(s.head),
                     s.machine.machine_class, s.conclusion.result,
                     remark_of(s, command_pair_headline(verdicts, s).value_or(found_in(verdicts)), commits) +
-                        cause_remark(findings)});
-    if (const std::optional<SearchRecord> search = search_record_in(findings); search && !verdicts.empty()) {
+                        cause_remark(stored)});
+    if (const std::optional<SearchRecord> search = search_record_in(stored.findings); search && !verdicts.empty()) {
       rows.back()[kind_column] = "bisect";
       rows.back()[result_column] = search->outcome == SearchRecord::Outcome::found ? "found" : "";
       rows.back().back() = search_headline(*search, verdicts[0]);

@@ -33,7 +33,7 @@ std::string dropped_text(const referee::TryResult& result) {
   const std::optional<double> change = referee::relative_change(v.change, v);
   const std::string name = changed_name(v.series) + " ";
   if (!change && idea.reason.empty()) return fmt::format("{}is worse than {}", name, best_so_far);
-  if (!change || v.runs_unchanged_code) return idea.reason;
+  if (!change || runs_unchanged_code(v)) return idea.reason;
   if (!idea.reason.empty()) return fmt::format("{}: {}{}", idea.reason, name, change_in_words({*change}, v));
   std::string text = name + change_in_words({*change, idea.lo, idea.hi}, v);
   if (idea.lo.value_or(0) > 0) return text;

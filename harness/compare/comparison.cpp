@@ -95,12 +95,13 @@ std::vector<MeasuredComparison> measure_plan(std::span<const PlannedComparison> 
 void find_declarations(ComparisonResult& result, const Launcher& launcher) {
   constexpr int max_searches = 30;  // git reads all files for each search
   constexpr double max_search_s = 5;
-  for (ComparisonResult& since : result.since_release) find_declarations(since, launcher);
   const Deadline end = after(launcher, max_search_s);
   int searches = 0;
   for (Verdict& v : result.verdicts) {
     const Shown status = shown_as(v);
-    if (!v.source.empty() || status == Shown::same || status == Shown::added || status == Shown::skipped) continue;
+    const bool may_fail = v.unmeasured == Unmeasured::failed_in_both;  // It does if nothing else was measured.
+    const bool is_unremarkable = status == Shown::same || status == Shown::added || status == Shown::skipped;
+    if (!v.source.empty() || (is_unremarkable && !may_fail)) continue;
     if (++searches > max_searches || launcher.now() > end) return;
     v.source = declaration_of(v.series.benchmark, "", result.head.dirty ? "" : result.head.commit);
   }
@@ -108,18 +109,14 @@ void find_declarations(ComparisonResult& result, const Launcher& launcher) {
 
 void store_result(const ComparisonResult& result, Store& store) {
   const Session& session = result.session;
-  store.add(session.id, result.verdicts);
-  std::vector<Finding> findings = result.findings;
-  for (const Finding& stored : store.findings(session.id)) std::erase(findings, stored);  // before it was resumed
-  store.add(session.id, findings);
+  store.save(result);
   if (session.kind == SessionKind::gate && session.conclusion.self_check != SelfCheck::failed)
     update_regressions(store, session, result.verdicts);
-  store.conclude(session.id, session.conclusion);
 }
 
-void store_error(const Error& error, Store& store, const OpenSession* session) {
+void store_error(const Error& error, Store& store, const OpenSession* session, const Policy& policy = {}) {
   try {
-    if (session != nullptr) store.conclude(session->id(), conclusion_of(error));
+    if (session != nullptr) store.conclude(session->id(), conclusion_of(error, policy));
   } catch (const Error&) {
     // The original error is more useful than one from the store.
   }
@@ -133,23 +130,27 @@ ComparisonResult run_plan(std::span<const PlannedComparison> plan, Tools& tools,
   };
   OpenSessions sessions;  // After an error they all stay partial, so that the gate can be resumed.
   try {
-    const std::vector<MeasuredComparison> measured = measure_plan(plan, tools, options, sessions);
+    std::vector<MeasuredComparison> measured = measure_plan(plan, tools, options, sessions);
     StepLog::begin("conclusion");
+    // After a signal, git can't be started.
+    if (plan.front().request.kind == SessionKind::gate && !measured.back().signal) {
+      for (MeasuredComparison& one : measured) {
+        find_declarations(one.result, tools.launcher);
+        refer_to_pull_request(one.result);
+      }
+    }
     ComparisonResult result = sum_up(measured);
     if (measured.back().is_unfinished) throw InterruptedComparison(*measured.back().signal, std::move(result));
-    // After a signal, git can't be started.
-    if (result.session.kind == SessionKind::gate && !measured.back().signal) {
-      find_declarations(result, tools.launcher);
-      if (refer_to_pull_request(result) && options.shard.of == 1) result.session.conclusion = conclusion_of(result);
-    }
-    if (options.then) options.then(result);
-    if (options.then && options.shard.of == 1) result.session.conclusion = conclusion_of(result);
     for (std::size_t i = 0; i < measured.size(); ++i) {
       if (measured[i].problem) {
-        store_error(*measured[i].problem, tools.store, sessions[i].get());
+        store_error(*measured[i].problem, tools.store, sessions[i].get(), measured[i].policy);
         sessions[i].reset();
+      } else if (sessions[i]->id() == result.session.id) {
+        store_result(result, tools.store);
+      } else if (sessions[i]->record().uuid == result.release_session) {
+        store_result(result.since_release.front(), tools.store);
       } else {
-        store_result(sessions[i]->id() == result.session.id ? result : sum_up({&measured[i], 1}), tools.store);
+        store_result(sum_up({&measured[i], 1}), tools.store);
       }
     }
     // The first session ends last, so that a gate that is killed meanwhile can be resumed, and no shard looks complete.

@@ -6,8 +6,8 @@
 #include <functional>
 #include <optional>
 
-#include "harness/compare/comparison_result.h"
 #include "harness/compare/shard_assignment.h"
+#include "harness/model/comparison_result.h"
 #include "harness/versions/measurement_tools.h"
 #include "harness/versions/version_pair.h"
 
@@ -18,11 +18,9 @@ struct StoppingRule;
 struct ComparisonOptions {
   std::optional<std::int64_t> parent = {};  // the gate that this comparison is a part of
   std::string release = {};                 // base's name, if base is the last release
-  // May add to the result before it's stored.
-  std::function<void(ComparisonResult&)> then = {};
   Shard shard = {};
   double prepared_s = 0;  // how long building the versions took
-  // May add the responsible commits to the findings about causes. `measuring_s` is how long one benchmark took to
+  // May add the responsible commits to the rows' causes. `measuring_s` is how long one benchmark took to
   // measure, and `limit_s` is the time limit for the search.
   std::function<void(ComparisonResult&, double measuring_s, double limit_s)> find_commits = {};
   std::string history_role = {};  // if the comparison is part of a history (store/anchor_history.h)

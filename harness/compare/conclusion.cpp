@@ -12,6 +12,7 @@
 #include "harness/model/notices.h"
 #include "harness/model/review_notices.h"
 #include "harness/model/uncompared.h"
+#include "harness/text/cause_finding.h"
 #include "harness/text/command_pair.h"
 #include "harness/text/headline.h"
 #include "harness/text/quantity.h"
@@ -198,9 +199,9 @@ ComparisonResult judge_alone(const MeasuredComparison& measured) {
     if (std::ranges::count(result.findings, finding) == 0) result.findings.push_back(finding);
     result.doubts.push_back(finding);
   }
-  result.findings.insert(result.findings.end(), measured.causes.begin(), measured.causes.end());
+  std::erase_if(result.findings, is_cause_finding);  // Shards have stored theirs.
+  for (const Cause& cause : causes_of(verdicts)) result.findings.push_back(finding_of(cause));
   if (measured.signal) result.exits.push_back(measured.signal->exit);
-  result.session.conclusion = conclusion_of(result);
   return result;
 }
 
@@ -227,17 +228,55 @@ MeasuredComparison deciding(std::span<const MeasuredComparison> comparisons) {
   return chosen;
 }
 
+void add_release_error(const std::string& release, const Error& error, ComparisonResult& result) {
+  result.findings.push_back(notices::release_lost(release, error.what()));
+  add_exit(result.exits, error.exit);
+}
+
+// Adds the exit codes, and a finding for each benchmark that is slower than the release or withholds a verdict.
+// Releases lack new benchmarks, so those that only one version has aren't reported, unless there are no others.
+void add_release_result(ComparisonResult against_release, const std::string& release, ComparisonResult& result) {
+  for (const Verdict& v : against_release.verdicts) {
+    const auto& [benchmark, lane] = std::tie(v.series.benchmark, v.series.lane);
+    if (v.verdict == VerdictKind::failed)
+      result.findings.push_back(notices::not_run_in_release(release, benchmark, lane, v.note.text()));
+    if (is_repaired(v)) result.findings.push_back(only_runs_since_release(release, benchmark, v.note.text()));
+    if (v.verdict != VerdictKind::slower) continue;
+    result.findings.push_back(
+        v.accepted.empty()
+            ? notices::slower_than_release(benchmark, change_of(v), release, lane, v.pairs)
+            : notices::accepted_since_release(benchmark, change_of(v), release, lane, v.pairs, v.accepted.text()));
+  }
+  for (Finding f : against_release.doubts) {
+    f.text = "against " + release + ": " + f.text;
+    result.findings.push_back(std::move(f));
+  }
+  for (const Exit exit : against_release.exits) {
+    if (exit != Exit::ok && exit != Exit::incomparable) add_exit(result.exits, exit);
+  }
+  for (const Exit exit : against_release.reported) {
+    if (exit != Exit::incomparable) add_exit(result.reported, exit);
+  }
+  if (std::ranges::none_of(against_release.verdicts, is_in_both)) {
+    add_release_error(release, {Exit::incomparable, "none of its benchmarks can be compared with the new version's"},
+                      result);
+    return;
+  }
+  result.release_session = against_release.session.uuid;
+  result.since_release.push_back(std::move(against_release));
+}
+
 }  // namespace
 
 ComparisonResult conclude(std::span<const MeasuredComparison> comparisons) {
   const auto release = std::ranges::find_if(
       comparisons, [&](const MeasuredComparison& one) { return one.release != comparisons.front().release; });
   ComparisonResult result = judge_alone(deciding({comparisons.begin(), release}));
-  if (release == comparisons.end()) return result;
+  if (release == comparisons.end()) return with_conclusion(std::move(result));
   const Policy& policy = comparisons.front().policy;
   const MeasuredComparison since = deciding({release, comparisons.end()});
   const std::vector<Exit> against_base = result.exits;
-  if (!since.result.verdicts.empty()) add_release_result(judge_alone(since), since.release, result);
+  if (!since.result.verdicts.empty()) add_release_result(with_conclusion(judge_alone(since)), since.release, result);
   const auto has_lost_rows = [](const MeasuredComparison& one) {
     return std::ranges::any_of(one.result.verdicts, lacks_shard);
   };
@@ -256,8 +295,7 @@ ComparisonResult conclude(std::span<const MeasuredComparison> comparisons) {
     }
   }
   if (comparisons.back().signal) add_exit(result.exits, comparisons.back().signal->exit);
-  result.session.conclusion = conclusion_of(result);
-  return result;
+  return with_conclusion(std::move(result));
 }
 
 bool passes(const MeasuredComparison& comparison) {
@@ -292,39 +330,6 @@ void add_exit(std::vector<Exit>& exits, Exit exit) {
   std::ranges::stable_sort(exits, std::greater(), [&](Exit e) { return std::ranges::find(mildest_first, e); });
 }
 
-void add_release_result(ComparisonResult against_release, const std::string& release, ComparisonResult& result) {
-  for (const Verdict& v : against_release.verdicts) {
-    const auto& [benchmark, lane] = std::tie(v.series.benchmark, v.series.lane);
-    if (v.verdict == VerdictKind::failed)
-      result.findings.push_back(notices::not_run_in_release(release, benchmark, lane, v.note));
-    if (is_repaired(v)) result.findings.push_back(only_runs_since_release(release, benchmark, v.note));
-    if (v.verdict != VerdictKind::slower) continue;
-    result.findings.push_back(
-        v.accepted.empty()
-            ? notices::slower_than_release(benchmark, change_of(v), release, lane, v.pairs)
-            : notices::accepted_since_release(benchmark, change_of(v), release, lane, v.pairs, v.accepted.text()));
-  }
-  for (Finding f : against_release.doubts) {
-    f.text = "against " + release + ": " + f.text;
-    result.findings.push_back(std::move(f));
-  }
-  for (const Exit exit : against_release.exits) {
-    if (exit != Exit::ok && exit != Exit::incomparable) add_exit(result.exits, exit);
-  }
-  for (const Exit exit : against_release.reported) {
-    if (exit != Exit::incomparable) add_exit(result.reported, exit);
-  }
-  if (std::ranges::any_of(against_release.verdicts, is_in_both))
-    return result.since_release.push_back(std::move(against_release));
-  add_release_error(release, {Exit::incomparable, "none of its benchmarks can be compared with the new version's"},
-                    result);
-}
-
-void add_release_error(const std::string& release, const Error& error, ComparisonResult& result) {
-  result.findings.push_back(notices::release_lost(release, error.what()));
-  add_exit(result.exits, error.exit);
-}
-
 std::vector<Exit> command_exits(const ComparisonResult& comparison) {
   std::vector<Exit> exits = comparison.exits;
   // An interrupt after the verdict doesn't change the result, but the shell and scripts still need to see it in the
@@ -336,12 +341,12 @@ std::vector<Exit> command_exits(const ComparisonResult& comparison) {
   return exits;
 }
 
-Conclusion conclusion_of(const ComparisonResult& comparison) {
+ComparisonResult with_conclusion(ComparisonResult comparison) {
   const Result result = result_of(comparison);
   std::span<const Verdict> since_release;
   if (!comparison.since_release.empty()) since_release = comparison.since_release[0].verdicts;
   const bool is_report = comparison.exits.front() == Exit::ok && !comparison.reported.empty();
-  return {
+  comparison.session.conclusion = {
       .result = result,
       .exit = int(command_exits(comparison).front()),
       .self_check = comparison.session.conclusion.self_check,
@@ -351,6 +356,7 @@ Conclusion conclusion_of(const ComparisonResult& comparison) {
           : is_report ? "Not blocking: " + reason(result, comparison.verdicts, since_release)
                       : headline(result, comparison.verdicts, since_release),
       .grounds = grounds(comparison.verdicts)};
+  return comparison;
 }
 
 Result result_of(Exit exit) {

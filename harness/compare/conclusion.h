@@ -4,8 +4,8 @@
 #include <optional>
 #include <span>
 
-#include "harness/compare/comparison_result.h"
 #include "harness/config/policy.h"
+#include "harness/model/comparison_result.h"
 #include "harness/runs/open_session.h"
 
 namespace harness {
@@ -13,8 +13,7 @@ namespace harness {
 // The facts about one comparison, whether it was just measured, or joined from stored shards.
 struct MeasuredComparison {
   ComparisonResult result = {};  // It has no exit codes, and its conclusion only has the self-check.
-  std::vector<Finding> causes = {};
-  std::string release = {};  // base's name, if base is the last release
+  std::string release = {};      // base's name, if base is the last release
   Policy policy = {};
   bool has_failed_fast = false;
   double others_share = 0;                      // the fraction of CPU time that other programs used
@@ -37,8 +36,9 @@ std::vector<Exit> exits_for(std::span<const Verdict> verdicts, bool is_strict, b
 // Returns the command's exit codes, worst first. For `ab`, neither a slower nor an unsure benchmark is a failure.
 std::vector<Exit> command_exits(const ComparisonResult& comparison);
 
-// The self-check is taken from the session. The rest follows from the verdicts against base and the last release.
-Conclusion conclusion_of(const ComparisonResult& comparison);
+// Adds the conclusion, which follows from the exit codes, the session's self-check, and the verdicts against base and
+// the last release.
+ComparisonResult with_conclusion(ComparisonResult comparison);
 // Returns the conclusion of a comparison that ended with an error.
 Conclusion conclusion_of(const Error& error, const Policy& policy = {});
 // Whether a gate with this policy only reports the error, and exits with 0.
@@ -47,11 +47,6 @@ Result result_of(Exit error);
 
 // Adds an exit code, and keeps the worst one first.
 void add_exit(std::vector<Exit>& exits, Exit exit);
-// Adds the exit codes, and a finding for each benchmark that is slower than the release or withholds a verdict.
-// Releases lack new benchmarks, so those that only one version has aren't reported, unless there are no others.
-void add_release_result(ComparisonResult against_release, const std::string& release, ComparisonResult& result);
-// Records an error that prevented the comparison with the release (P408).
-void add_release_error(const std::string& release, const Error& error, ComparisonResult& result);
 
 // Stores a session for a gate that failed before its session was opened, so that `log` and the report agree with its
 // exit code. Usage errors aren't stored.

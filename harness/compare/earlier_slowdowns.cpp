@@ -63,7 +63,7 @@ void accept_earlier_slowdowns(std::span<Verdict> verdicts, const Request& reques
   for (Verdict& v : verdicts) {
     if (!is_slower(v) || attribute(v, result) != Attribution::earlier_commits) continue;
     v.accepted = {.owner = "swarmperf", .reason = "it came with the commits before this change"};
-    v.note = v.accepted.reason + (v.note.empty() ? "" : "; " + v.note);
+    v.note = Note(Reason::earlier_commits, v.accepted.reason) + v.note;
   }
   if (std::ranges::any_of(verdicts, is_slower) && edits_broken_lines(request, tools)) {
     tools.listener.say("note: measuring it again, without its edits of their lines");
@@ -75,7 +75,8 @@ void accept_earlier_slowdowns(std::span<Verdict> verdicts, const Request& reques
     v.verdict = VerdictKind::unsure;
     v.severity = Severity::none;
     v.unmeasured = Unmeasured::incomparable;
-    v.note = "it's slower, but that may come from this change, or from the commits before it that don't build";
+    v.note = {Reason::earlier_commits,
+              "it's slower, but that may come from this change, or from the commits before it that don't build"};
   }
 }
 

@@ -218,16 +218,17 @@ std::vector<Finding> mark_edited(std::span<Verdict> verdicts, const EditedBenchm
       how = "the code under test is unchanged";
       // Unchanged benchmarks have no row, but this one needs one.
       verdict.unmeasured = Unmeasured::none;
-      verdict.runs_unchanged_code = false;
       verdict.change = verdict.lo = verdict.hi = std::nullopt;
-      verdict.note.clear();
+      verdict.note = {};
     }
-    verdict.note = fmt::format("edited in {}: {}{}{}", fmt::join(found->second, ", "), how,
-                               verdict.note.empty() ? "" : "; ", verdict.note);
+    verdict.note =
+        Note(Reason::edited_benchmark, fmt::format("edited in {}: {}", fmt::join(found->second, ", "), how)) +
+        verdict.note;
     files.insert(found->second.begin(), found->second.end());
     benchmarks.insert(found->first);
   }
   if (benchmarks.empty()) return {};
+  for (Verdict& verdict : verdicts) verdict.is_edited = benchmarks.contains(verdict.series.benchmark);
   const std::string others = benchmarks.size() == 1 ? "" : fmt::format(" and {} more", benchmarks.size() - 1);
   Finding finding = benchmarks_are_edited(*benchmarks.begin() + others, fmt::format("{}", fmt::join(files, ", ")),
                                           has_same_files ? "both versions were judged with the new benchmark"
@@ -236,14 +237,6 @@ std::vector<Finding> mark_edited(std::span<Verdict> verdicts, const EditedBenchm
   facts["benchmarks"] = benchmarks;
   finding.facts = facts.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
   return {finding};
-}
-
-bool is_edited(const Verdict& verdict, std::span<const Finding> findings) {
-  return std::ranges::any_of(findings, [&](const Finding& finding) {
-    if (finding.code != benchmarks_are_edited.code) return false;
-    const auto names = nlohmann::json::parse(finding.facts).value("benchmarks", std::set<std::string>());
-    return names.contains(verdict.series.benchmark);
-  });
 }
 
 }  // namespace harness

@@ -29,6 +29,5 @@ void apply_edits(MatchedBenchmarks& matched, const EditedBenchmarks& edited, con
 
 // Adds a note to the verdict of each edited benchmark, and returns the findings that list them.
 std::vector<Finding> mark_edited(std::span<Verdict> verdicts, const EditedBenchmarks& edited);
-bool is_edited(const Verdict& verdict, std::span<const Finding> findings);
 
 }  // namespace harness

@@ -79,7 +79,8 @@ std::unique_ptr<OpenSession> open_session(const NewSession& wanted, bool resumes
 void mark_as_stopped(std::vector<Verdict>& verdicts, const char* when) {
   for (Verdict& v : verdicts) {
     if (v.verdict != VerdictKind::unsure && (v.verdict != VerdictKind::slower || v.confirmed.value_or(true))) continue;
-    v.note = fmt::format("not {}: the session stopped {}", v.pairs > 0 ? "confirmed" : "measured", when);
+    v.note = {Reason::stopped,
+              fmt::format("not {}: the session stopped {}", v.pairs > 0 ? "confirmed" : "measured", when)};
   }
 }
 
@@ -110,16 +111,20 @@ std::vector<Finding> link_first_layouts(const ListedVersions& listed, std::span<
 }
 
 MeasuredComparison judge_rows(const ComparisonContext& context, const PlannedComparison& planned, ResultRows rows,
-                              const PairedResults& paired) {
-  ComparisonResult result{context.session.record(), context.sides.base.build, context.sides.head.build, {}, {}, {}, {}};
+                              const MeasuredFigures& figures) {
+  const PairedResults& paired = figures.paired;
+  ComparisonResult result(context.session.record());
+  result.base = context.sides.base.build;
+  result.head = context.sides.head.build;
   std::vector<Verdict>& verdicts = result.verdicts = decide_each(rows.evidence, context.policy);
+  for (const auto& [series, change] : figures.allocations.changes) set_allocations(verdicts, series, change);
   if (context.request.precision) {
     if (const auto missed = apply_precision(*context.request.precision, rows.evidence, verdicts))
       rows.notes.add(*missed);
   }
   if (rows.signal) {
     mark_as_stopped(verdicts, "at a signal");
-    for (const Cause& cause : paired.causes) rows.notes.add(finding_of(cause));
+    for (const Cause& cause : paired.causes) set_cause(verdicts, cause);
   } else if (paired.has_failed_fast) {
     mark_as_stopped(verdicts, "at the first slowdown");
   }
@@ -154,8 +159,7 @@ std::vector<Slowdown> slowdowns_among(const ComparisonResult& result, std::span<
       return series.lane == verdict.series.lane && series.impl == own_impl &&
              (series.benchmark == verdict.series.benchmark || s.name() == verdict.series.benchmark);
     });
-    if (state != states.end())
-      slowdowns.push_back({&verdict, &state->measured, allocation_change_of(verdict, result.findings)});
+    if (state != states.end()) slowdowns.push_back({&verdict, &state->measured});
   }
   return slowdowns;
 }
@@ -166,27 +170,22 @@ struct CauseSearchTime {
   std::optional<Deadline> end;  // when the user's time limit expires, if one was set
 };
 
-struct FoundCauses {
-  std::vector<Finding> findings = {};
-  std::optional<Error> signal = {};
-};
-
-// Finds the causes of the worst slowdowns. It gives up the claim before it looks for their commits.
-FoundCauses search_causes(const ComparisonInput& input, ComparisonResult result, const PairedResults& paired,
-                          const CauseSearchTime& time, std::unique_ptr<const FileLock> claim) {
+// Adds the causes of the worst slowdowns to their rows. It gives up the claim before it looks for their commits.
+// Returns the signal that interrupted it.
+std::optional<Error> search_causes(const ComparisonInput& input, ComparisonResult& result, const PairedResults& paired,
+                                   const CauseSearchTime& time, std::unique_ptr<const FileLock> claim) {
   const ComparisonContext& context = input.context;
   const Launcher& launcher = context.tools.launcher;
   const std::vector<Slowdown> slowdowns = slowdowns_among(result, paired.states);
-  if (slowdowns.empty()) return {};
+  if (slowdowns.empty()) return std::nullopt;
   StepLog::begin("causes");
   const Deadline end = time.end.value_or(time.allowance_end);
   const Deadline profiling_end = std::max(time.allowance_end, after(launcher, script_profile_s(slowdowns)));
   const double profiling_s = seconds_until(launcher, std::min(profiling_end, time.end.value_or(profiling_end)));
-  result.findings.clear();
   try {
     const PatientInterrupts patient;  // Reading debug information can take seconds.
     for (const Cause& cause : find_causes(slowdowns, context.sides, context.tools, profiling_s, paired.causes))
-      result.findings.push_back(finding_of(cause));
+      set_cause(result.verdicts, cause);
     claim.reset();
     // If the user set a time limit, the bisection may use all of the remaining time.
     const double benchmark_s = time.measuring_s / double(std::ranges::count_if(paired.states, has_benchmark_pairs));
@@ -195,9 +194,9 @@ FoundCauses search_causes(const ComparisonInput& input, ComparisonResult result,
   } catch (const Error& error) {
     if (!error.is_interrupt()) throw;
     context.tools.listener.remark("note: the search for the cause was interrupted, but the verdict was already known");
-    return {std::move(result.findings), error};
+    return error;
   }
-  return {std::move(result.findings)};
+  return std::nullopt;
 }
 
 // Every benchmark would then fail in both versions, or in the one that came second, and neither is to blame.
@@ -234,7 +233,7 @@ MeasuredComparison run_stages(const ComparisonInput& input, const PlannedCompari
   const double measuring_s = seconds_since(launcher, measuring_start);
 
   MeasuredComparison measured =
-      judge_rows(context, planned, collect_rows(input, scope, figures, measuring_s, limit.left_s()), figures.paired);
+      judge_rows(context, planned, collect_rows(input, scope, figures, measuring_s, limit.left_s()), figures);
   const bool wants_causes = context.request.find_causes && context.request.pair.empty() && planned.release.empty();
   if (!wants_causes || measured.signal || figures.paired.self_check == SelfCheck::failed) return measured;
   const double spent_s = input.options.prepared_s + seconds_since(launcher, start);
@@ -244,10 +243,8 @@ MeasuredComparison run_stages(const ComparisonInput& input, const PlannedCompari
     locate_crashes(measured.result.verdicts, input.listed, context.sides, launcher, cause_allowance_s(spent_s) / 2);
   });
   if (measured.signal) return measured;
-  FoundCauses causes =
+  measured.signal =
       search_causes(input, measured.result, figures.paired, {allowance_end, measuring_s, end}, std::move(claim));
-  measured.causes = std::move(causes.findings);
-  measured.signal = causes.signal;
   return measured;
 }
 

@@ -9,7 +9,6 @@
 #include "harness/git/changed_lines.h"
 #include "harness/git/git.h"
 #include "harness/git/pull_request.h"
-#include "harness/text/cause_finding.h"
 
 namespace harness {
 namespace {
@@ -38,35 +37,34 @@ void move_lines_in_text(const ChangedLines& changes, std::string& text) {
   }
 }
 
-void move_lines_in_finding(const ChangedLines& changes, Finding& finding) {
-  std::optional<Cause> cause = cause_in(finding);
-  if (!cause) return move_lines_in_text(changes, finding.text);
-  if (cause->line == 0) {
-    cause->file = changes.new_path(cause->file);
-  } else if (!move_line(changes, cause->file, cause->line)) {
-    cause->line = 0;
+void move_lines_in_cause(const ChangedLines& changes, Cause& cause) {
+  if (cause.line == 0) {
+    cause.file = changes.new_path(cause.file);
+  } else if (!move_line(changes, cause.file, cause.line)) {
+    cause.line = 0;
   }
   std::vector<Suspect> suspects;
-  for (Suspect suspect : cause->suspects) {
+  for (Suspect suspect : cause.suspects) {
     if (move_line(changes, suspect.file, suspect.line)) suspects.push_back(std::move(suspect));
   }
-  cause->suspects = std::move(suspects);
-  finding = finding_of(*cause);
+  cause.suspects = std::move(suspects);
 }
 
 void move_lines_in_result(const ChangedLines& changes, ComparisonResult& result) {
   for (std::vector<Finding>* findings : {&result.findings, &result.doubts, &result.coverage_notes}) {
-    for (Finding& finding : *findings) move_lines_in_finding(changes, finding);
+    for (Finding& finding : *findings) move_lines_in_text(changes, finding.text);
   }
   for (Verdict& v : result.verdicts) {
-    if (v.base_failure.empty()) move_lines_in_text(changes, v.note);
+    if (v.cause) move_lines_in_cause(changes, *v.cause);
+    for (Remark& remark : v.note.remarks) {
+      if (v.base_failure.empty()) move_lines_in_text(changes, remark.text);
+    }
     const std::size_t colon = v.source.rfind(':');
     if (colon == std::string::npos) continue;
     std::string file = v.source.substr(0, colon);
     int line = std::atoi(v.source.c_str() + colon + 1);
     v.source = move_line(changes, file, line) ? fmt::format("{}:{}", file, line) : "";
   }
-  for (ComparisonResult& since : result.since_release) move_lines_in_result(changes, since);
 }
 
 // Returns the diff from the CI's merge commit to the pull request, or nothing if `head` is no such commit.
@@ -82,10 +80,9 @@ std::optional<ChangedLines> changes_to_pull_request(const Build& head) {
 
 }  // namespace
 
-bool refer_to_pull_request(ComparisonResult& result) {
-  const std::optional<ChangedLines> changes = changes_to_pull_request(result.head);
-  if (changes) move_lines_in_result(*changes, result);
-  return changes.has_value();
+void refer_to_pull_request(ComparisonResult& result) {
+  if (const std::optional<ChangedLines> changes = changes_to_pull_request(result.head))
+    move_lines_in_result(*changes, result);
 }
 
 std::string with_lines_of_pull_request(std::string text, const Build& head) {

@@ -4,12 +4,12 @@
 
 #include <string>
 
-#include "harness/compare/comparison_result.h"
+#include "harness/model/comparison_result.h"
 
 namespace harness {
 
-// Returns whether it has changed anything that the headline may quote. Throws only if the user interrupts it.
-bool refer_to_pull_request(ComparisonResult& result);
+// Call this before the headline is written, since that may quote a line. Throws only if the user interrupts it.
+void refer_to_pull_request(ComparisonResult& result);
 
 // Does the same for a message that has lines of `head`, such as "shop.go:8".
 std::string with_lines_of_pull_request(std::string text, const Build& head);

@@ -20,6 +20,7 @@
 #include "harness/model/memory_metrics.h"
 #include "harness/model/notices.h"
 #include "harness/process/starting/step_log.h"
+#include "harness/stats/pair_values.h"
 #include "harness/text/step_listener.h"
 #include "harness/versions/benchmark_selection.h"
 #include "harness/versions/debug_builds.h"
@@ -48,6 +49,7 @@ void add_row_of_time(const ComparisonContext& context, const ImpactAnalysis& imp
   const PairedTask& measured = state.measured;
   gate::Evidence& evidence = rows.evidence.emplace_back(evidence_of(state));
   evidence.changed_functions = context.sides.edited.likeliest_first(impact.changed_functions(measured.task));
+  evidence.other_metrics = stats::other_metrics(measured.pairs);
   if (!state.steps.empty()) rows.steps.push_back(fmt::format("{}: {}", state.name(), fmt::join(state.steps, "; ")));
   rows.notes.add(check_server(evidence, measured, context.policy));
   unless_interrupted(rows.signal, [&] {

@@ -68,7 +68,7 @@ TEST_F(Sessions, PassWithAnUnconfirmedSpeedup) {
     launcher_.benchmarks = {{"a", unconfirmed_speedup}};
     const ComparisonResult result = compare({.kind = SessionKind::gate, .strict = strict});
     EXPECT_EQ(verdict(result, "a").verdict, "unsure");
-    EXPECT_THAT(verdict(result, "a").note, HasSubstr("looked faster (-7.0 %)"));
+    EXPECT_THAT(verdict(result, "a").note.text(), HasSubstr("looked faster (-7.0 %)"));
     EXPECT_EQ(result.exits, std::vector{strict ? Exit::no_verdict : Exit::ok});
   }
 }
@@ -150,7 +150,7 @@ TEST_F(Sessions, PassIfBothSidesSkipABenchmark) {
   launcher_.skipped = {"special old", "special new"};
   const ComparisonResult result = compare({.kind = SessionKind::gate});
   EXPECT_EQ(verdict(result, "special").verdict, "skipped");
-  EXPECT_EQ(verdict(result, "special").note, "no GPU");
+  EXPECT_EQ(verdict(result, "special").note.text(), "no GPU");
   EXPECT_EQ(result.exits, std::vector{Exit::ok});
   EXPECT_EQ(store_->verdicts(result.session.id).size(), 2u);
 }
@@ -160,7 +160,7 @@ TEST_F(Sessions, FailIfOnlyHeadSkipsABenchmark) {
   launcher_.skipped = {"special new"};
   const ComparisonResult result = compare({.kind = SessionKind::gate});
   EXPECT_EQ(verdict(result, "special").verdict, "failed");
-  EXPECT_EQ(verdict(result, "special").note, "head: no GPU");
+  EXPECT_EQ(verdict(result, "special").note.text(), "head: no GPU");
   EXPECT_EQ(result.exits, std::vector{Exit::benchmark});
   launcher_.skipped = {"special old"};
   EXPECT_EQ(verdict(compare({.kind = SessionKind::gate}), "special").verdict, "new");
@@ -171,11 +171,11 @@ TEST_F(Sessions, SkipABenchmarkThatFailsTheSameWayInBothVersions) {
   launcher_.broken = {{"rival old", "rival: no arrays"}, {"rival new", "rival: no arrays"}};
   const ComparisonResult result = compare({.kind = SessionKind::gate});
   EXPECT_EQ(verdict(result, "rival").verdict, "skipped");
-  EXPECT_EQ(verdict(result, "rival").note, "fails in both versions: no arrays");
+  EXPECT_EQ(verdict(result, "rival").note.text(), "fails in both versions: no arrays");
   EXPECT_EQ(result.exits, std::vector{Exit::ok});
   launcher_.broken["rival new"] = "rival: no objects";
   const ComparisonResult different_failures = compare({.kind = SessionKind::gate});
-  EXPECT_EQ(verdict(different_failures, "rival").note, "base: rival: no arrays");
+  EXPECT_EQ(verdict(different_failures, "rival").note.text(), "base: rival: no arrays");
   EXPECT_EQ(different_failures.exits, std::vector{Exit::benchmark});
 }
 
@@ -207,7 +207,7 @@ TEST_F(Sessions, MeasureOtherSuitesIfOneCannotBeListed) {
     EXPECT_EQ(result.verdicts.size(), 2u) << "what the suite has in base is not missing";
     EXPECT_EQ(verdict(result, "a").verdict, "same");
     EXPECT_EQ(verdict(result, "suite tool").verdict, "failed");
-    EXPECT_EQ(verdict(result, "suite tool").note, "head: tool wants an argument");
+    EXPECT_EQ(verdict(result, "suite tool").note.text(), "head: tool wants an argument");
     EXPECT_EQ(result.exits, std::vector{Exit::benchmark});
   }
   launcher_.unlisted = {"tool old"};
@@ -286,7 +286,7 @@ TEST_F(Sessions, KeepSharingProcessesIfTheSuiteStartsSlowly) {
   }
   launcher_.start_s = 3;
   const ComparisonResult result = compare({.kind = SessionKind::gate});
-  for (const Verdict& v : result.verdicts) EXPECT_EQ(v.verdict, "same") << v.series.benchmark << ": " << v.note;
+  for (const Verdict& v : result.verdicts) EXPECT_EQ(v.verdict, "same") << v.series.benchmark << ": " << v.note.text();
 }
 
 TEST_F(Sessions, ForecastAConfirmationThatSharesNoProcess) {
@@ -325,7 +325,7 @@ TEST_F(Sessions, ConfirmTheLargestChangeFirstIfTimeIsShort) {
   EXPECT_EQ(verdict(result, "b").verdict, "slower");
   EXPECT_EQ(verdict(result, "b").confirmed, true) << "the greater change comes first";
   EXPECT_EQ(verdict(result, "a").verdict, "slower");
-  EXPECT_EQ(verdict(result, "a").note, "time ran out, but its pairs so far prove the change");
+  EXPECT_EQ(verdict(result, "a").note.text(), "time ran out, but its pairs so far prove the change");
 }
 
 TEST_F(Sessions, HaveNoVerdictIfASelfCheckFails) {
@@ -436,7 +436,7 @@ TEST_F(Sessions, FailABrokenProgramEvenIfOnlyMemoryIsCompared) {
   const ComparisonResult result = compare({.kind = SessionKind::gate}, sides);
   ASSERT_EQ(result.verdicts.size(), 1u);
   EXPECT_EQ(result.verdicts[0].verdict, "failed");
-  EXPECT_EQ(result.verdicts[0].note, "head: no GPU");
+  EXPECT_EQ(result.verdicts[0].note.text(), "head: no GPU");
   EXPECT_EQ(result.exits, std::vector{Exit::benchmark});
 }
 

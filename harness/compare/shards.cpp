@@ -12,6 +12,7 @@
 #include "harness/model/uncompared.h"
 #include "harness/pairing/shuffled_launcher.h"
 #include "harness/runs/session_details.h"
+#include "harness/text/cause_finding.h"
 #include "harness/text/plural.h"
 #include "harness/versions/preflight.h"
 
@@ -64,7 +65,7 @@ std::vector<Verdict> merge_shard_verdicts(const std::vector<std::vector<Verdict>
   for (const auto& verdicts : parts) {
     std::set<std::string> own_lanes;
     for (const Verdict& v : verdicts) own_lanes.insert(v.series.lane);
-    for (Verdict v : verdicts) {
+    for (const Verdict& v : verdicts) {
       // Another machine may have another instruction set.
       const auto stands_in = [&](const SeriesKey& key) {
         const auto& [benchmark, lane, impl] = key;
@@ -73,9 +74,6 @@ std::vector<Verdict> merge_shard_verdicts(const std::vector<std::vector<Verdict>
       };
       if (is_absent(v) && present.contains(series_key(v))) continue;
       if (lacks_shard(v) && std::ranges::any_of(present, stands_in)) continue;
-      v.lacks_pairs = v.pairs > 0 && v.unmeasured == Unmeasured::no_time;
-      if (v.lacks_pairs) v.unmeasured = Unmeasured::none;
-      v.lacks_pairs |= v.fresh_pairs == 0;  // Shards of earlier versions stored only this.
       const auto [found, is_new] = index_of.try_emplace({series_key(v), v.series.metric}, merged.size());
       if (is_new) merged.push_back(v);
       if (v.pairs > merged[found->second].pairs) merged[found->second] = v;
@@ -87,7 +85,7 @@ std::vector<Verdict> merge_shard_verdicts(const std::vector<std::vector<Verdict>
 // Returns one comparison from its shards. A shard without benchmarks has no self-check.
 MeasuredComparison merged_shards(Store& store, const std::vector<Session>& parts) {
   const Session& first = parts.front();
-  MeasuredComparison whole{.result = {first, *first.base, *first.head, {}, {}, {}, {}},
+  MeasuredComparison whole{.result = ComparisonResult(first),
                            .release = parse_session_details(first).release.value_or("")};
   for (std::size_t number = 1; number <= shard_of(first).of; ++number) whole.absent_shards.push_back(number);
   std::vector<std::vector<Verdict>> verdicts;
@@ -161,10 +159,11 @@ void store_joined(ComparisonResult& result, Store& store, std::optional<std::int
   OpenSession session(store, {SessionKind::gate, parent, result.base, result.head, 0, details.dump()});
   const Conclusion conclusion = std::exchange(result.session, session.record()).conclusion;
   result.session.conclusion = conclusion;
-  for (ComparisonResult& since : result.since_release) store_joined(since, store, session.id(), details);
-  store.add(session.id(), result.verdicts);
-  store.add(session.id(), result.findings);
-  store.conclude(session.id(), conclusion);
+  for (ComparisonResult& since : result.since_release) {
+    store_joined(since, store, session.id(), details);
+    result.release_session = since.session.uuid;
+  }
+  store.save(result);
   session.done();
 }
 
@@ -185,11 +184,7 @@ ComparisonResult shard_result(std::span<const MeasuredComparison> measured, cons
   ComparisonResult result = last.result;
   result.exits = {Exit::ok};
   result.session.conclusion.headline = fmt::format("Part {} of {} was measured", shard.number, shard.of);
-  for (Verdict& v : result.verdicts) {
-    if (v.lacks_pairs && v.pairs > 0) v.unmeasured = Unmeasured::no_time;  // `lacks_pairs` has no column.
-    if (v.verdict == VerdictKind::failed && !v.base_failure.empty()) v.unmeasured = Unmeasured::failed_in_both;
-  }
-  result.findings.insert(result.findings.end(), last.causes.begin(), last.causes.end());
+  for (const Cause& cause : causes_of(result.verdicts)) result.findings.push_back(finding_of(cause));
   if (const std::optional<Error>& problem = measured.back().problem) {
     result.findings.push_back(notices::release_lost(measured.back().release, problem->what()));
     result.findings.back().facts =

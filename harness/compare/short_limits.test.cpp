@@ -20,7 +20,7 @@ TEST_F(Sessions, ReportWhatWasNotMeasuredInTime) {
   EXPECT_LE(launcher_.pairs, 10u);
   EXPECT_THAT(result.doubts.at(result.doubts.size() - 1).text, HasSubstr("20 benchmarks are unsure"));
   const auto unmeasured = std::count_if(result.verdicts.begin(), result.verdicts.end(), [](const Verdict& v) {
-    return v.note == "not measured, because time ran out; allow more time";
+    return v.note.text() == "not measured, because time ran out; allow more time";
   });
   EXPECT_GE(unmeasured, 10);
   EXPECT_EQ(result.exits, std::vector{Exit::no_verdict});
@@ -86,7 +86,8 @@ TEST_F(Sessions, DecideASlowStartingSuiteWithinAShortLimit) {
   launcher_.takes_s = 0.13;
   Request request;
   request.measuring.time_limit_s = 120;
-  for (const Verdict& v : compare(request).verdicts) EXPECT_EQ(v.verdict, "same") << v.series.benchmark << v.note;
+  for (const Verdict& v : compare(request).verdicts)
+    EXPECT_EQ(v.verdict, "same") << v.series.benchmark << v.note.text();
 }
 
 TEST_F(Sessions, FindALargeChangeAmongManyWithinAShortLimit) {
@@ -132,9 +133,9 @@ TEST_F(Sessions, ReportALargeChangeEvenWithoutTimeToDecideIt) {
   };
   EXPECT_THAT(compare_in(30).session.conclusion.headline, HasSubstr("b9 takes 4.0 times as long (not confirmed)"));
   const ComparisonResult too_short = compare_in(3);
-  EXPECT_THAT(verdict(too_short, "b9").note, HasSubstr("took 4.0 times as long in a single run"));
+  EXPECT_THAT(verdict(too_short, "b9").note.text(), HasSubstr("took 4.0 times as long in a single run"));
   EXPECT_FALSE(verdict(too_short, "b9").change.has_value()) << "a trial is no measurement";
-  EXPECT_EQ(verdict(too_short, "b1").note, "not measured, because time ran out; allow more time");
+  EXPECT_EQ(verdict(too_short, "b1").note.text(), "not measured, because time ran out; allow more time");
 }
 
 TEST_F(Sessions, DecideSomeIfCalibrationUnderestimatesTheCost) {

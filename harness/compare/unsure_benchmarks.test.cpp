@@ -166,7 +166,7 @@ TEST(Unsure, SaysWhyAndWhatWouldSettleIt) {
   late.pairs = 12;
   late.spread = 0.02;
   refused.confirmed = false;
-  refused.note = "time ran out before it was confirmed";
+  refused.note = {harness::Reason::unknown, "time ran out before it was confirmed"};
   unmeasured.hi.reset();
   unmeasured.pairs = 0;
   begun.hi.reset();
@@ -174,9 +174,9 @@ TEST(Unsure, SaysWhyAndWhatWouldSettleIt) {
   begun.spread = 0.08;
   counted.series.mode = "insn";
   counted.pairs = 0;
-  counted.note = "its instructions differ";
+  counted.note = {harness::Reason::unknown, "its instructions differ"};
   negative.hi.reset();
-  negative.note = "some values are negative, so there is no ratio";
+  negative.note = {harness::Reason::unknown, "some values are negative, so there is no ratio"};
   const struct {
     Verdict v;
     const char* said;

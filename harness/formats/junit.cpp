@@ -58,7 +58,7 @@ Case case_of(const Verdict& v) {
   // GitLab shows only the text, and Jenkins takes no attribute for a place: all that there is to say stands in it.
   c.text = c.message;
   const char* between = c.element == "skipped" ? ": " : "\n";  // which has an attribute only
-  for (const std::string& part : {v.note, v.source}) c.text += (part.empty() ? "" : between) + part;
+  for (const std::string& part : {v.note.text(), v.source}) c.text += (part.empty() ? "" : between) + part;
   return c;
 }
 

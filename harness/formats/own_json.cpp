@@ -13,7 +13,7 @@
 
 #include "harness/formats/format.h"
 #include "harness/formats/json_records.h"
-#include "harness/store/fields.h"
+#include "harness/store/field_json.h"
 
 namespace harness::own_json_format {
 namespace {
@@ -22,43 +22,24 @@ constexpr int schema = 1;
 
 // --- writing ---
 
-// A struct is an object of its fields.
-template <class Value>
-json of(const Value& value) {
-  if constexpr (HasFields<Value>) {
-    json out;
-    fields(value, [&](FieldName name, const auto& member) { out[name.key] = of(member); });
-    return out;
-  } else if constexpr (requires { value.has_value(); }) {
-    return value ? of(*value) : json(nullptr);
-  } else if constexpr (std::same_as<Value, double>) {  // JSON has no word for infinity and NaN
-    if (std::isfinite(value)) return value;
-    return std::isnan(value) ? "NaN" : value > 0 ? "Infinity" : "-Infinity";
-  } else {
-    return value;
-  }
-}
-
 json with_samples(const Launch& l) {
-  json out = of(l);
+  json out = fields_to_json(l);
   out["impl"] = l.impl;
   out["lane"] = l.lane;
   out["samples"] = json::array();
   for (const Sample& sample : l.samples) {
-    json values = json::array();
-    for (const double value : sample.values) values.push_back(of(value));
-    out["samples"].push_back(
-        {{"series", of(sample.series)}, {"iterations", sample.iterations}, {"values", std::move(values)}});
+    out["samples"].push_back({{"series", fields_to_json(sample.series)},
+                              {"iterations", sample.iterations},
+                              {"values", fields_to_json(sample.values)}});
   }
   return out;
 }
 
 json with_series(const Verdict& v) {
-  json out = of(v);
-  out["series"] = of(v.series);
-  out["accepted"] = of(v.accepted);
+  json out = fields_to_json(v);
+  out["series"] = fields_to_json(v.series);
+  out["accepted"] = fields_to_json(v.accepted);
   out["acknowledged"] = v.accepted.text();
-  out["source"] = v.source;
   return out;
 }
 
@@ -67,15 +48,16 @@ std::string line_of(const json& value) { return value.dump(-1, ' ', false, json:
 // A line for the session and one for each launch.
 std::string lines_of(const Record& r) {
   const Session& s = r.session;
-  json session = of(s);
+  json session = fields_to_json(s);
   session["parent"] = r.parent_uuid.empty() ? json(nullptr) : json(r.parent_uuid);
-  session["machine"] = of(s.machine);
-  session["base"] = of(s.base);
-  session["head"] = of(s.head);
-  session["conclusion"] = of(s.conclusion);
+  session["machine"] = fields_to_json(s.machine);
+  session["base"] = fields_to_json(s.base);
+  session["head"] = fields_to_json(s.head);
+  session["conclusion"] = fields_to_json(s.conclusion);
+  session["outcome"] = r.outcome;
   session["verdicts"] = session["findings"] = json::array();
   for (const Verdict& verdict : r.verdicts) session["verdicts"].push_back(with_series(verdict));
-  for (const Finding& finding : r.findings) session["findings"].push_back(of(finding));
+  for (const Finding& finding : r.findings) session["findings"].push_back(fields_to_json(finding));
   std::string text = line_of(session);
   text.pop_back();
   text += ", \"launches\": [";
@@ -94,8 +76,10 @@ const Pieces& pieces() {
 // --- reading ---
 
 // Keys that files of earlier versions lack.
-constexpr std::array<std::string_view, 6> later_keys = {"aside",       "changed_functions", "facts",
-                                                        "fresh_pairs", "unmeasured",        "urgency"};
+constexpr std::array<std::string_view, 18> later_keys = {
+    "allocations",   "aside",   "base_failure", "base_values", "cause",       "changed_functions",
+    "differences",   "edited",  "facts",        "fresh_pairs", "head_values", "lacks_pairs",
+    "other_metrics", "printed", "remarks",      "unmeasured",  "urgency",     "withholds"};
 
 // One JSON object whose members are wanted by type; what is missing or of another type is told with where it is.
 class Members {
@@ -116,10 +100,19 @@ class Members {
   }
   template <class T>
   void get(const char* key, T& into) const {
-    read(raw(key), key, into);
+    if constexpr (IsJsonColumn<T>) {
+      fields_from_json(raw(key), into);
+    } else {
+      read(raw(key), key, into);
+    }
+  }
+  void get(const char* key, Note& into) const {
+    std::string text;
+    get(key, text);
+    into = {Reason::unknown, text};
   }
   template <class T>
-  void get(const char* key, std::optional<T>& into) const {
+  requires(!HasFields<T>) void get(const char* key, std::optional<T>& into) const {
     into.reset();
     if (raw(key).is_null()) return;
     T value{};
@@ -238,7 +231,7 @@ Verdict verdict_of(const json& from, const std::string& where) {
   const Members m(from, where);
   Verdict v;
   v.series = read<Series>(m.raw("series"), where + "series: ");
-  m.get(v), m.get("source", v.source);
+  m.get(v);
   if (std::isnan(v.tolerance)) throw BadFormat(where + "\"tolerance\" must be a number");
   std::string acknowledged;
   m.get("acknowledged", acknowledged);
@@ -246,7 +239,7 @@ Verdict verdict_of(const json& from, const std::string& where) {
     v.accepted = read<Acceptance>(from["accepted"], where + "accepted: ");
     if (std::isnan(v.accepted.limit)) throw BadFormat(where + "accepted: \"limit\" must be a number");
   } else if (v.verdict == VerdictKind::slower) {
-    v.accepted = earlier_acceptance(acknowledged, v.note);
+    v.accepted = earlier_acceptance(acknowledged, v.note.text());
   }
   return v;
 }
@@ -282,6 +275,8 @@ Record record_of(const json& from, std::size_t number) {
   if (!m.raw("head").is_null()) s.head = read<Build>(m.raw("head"), where + "head: ");
   if (s.uuid.empty()) throw BadFormat(where + "\"uuid\" is empty");
   if (from.contains("conclusion")) s.conclusion = read<Conclusion>(from["conclusion"], where + "conclusion: ");
+  r.outcome.clear();
+  if (from.contains("outcome")) m.get("outcome", r.outcome);
   std::size_t count = 0;
   for (const json& one : m.raw("launches")) {
     const std::string place = fmt::format("{}launch {}: ", where, ++count);

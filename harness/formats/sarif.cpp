@@ -66,7 +66,8 @@ json location_of(const Verdict& v) {
 json result_of(const Verdict& v, const Rule& rule) {
   std::string text = fmt::format("{} on {}: {}", v.series.benchmark, v.series.lane, rule.id);
   if (v.change) text += fmt::format(" {} {}", change_text(*v.change, v), interval_text(v));
-  if (!v.note.empty()) text += "; " + v.note;
+  if (!v.note.empty()) text += "; " + v.note.text();
+  if (v.cause) text += "; " + cause_text(*v.cause);
   return {{"ruleId", rule.id},
           {"level", rule.level},
           {"message", {{"text", visible_lines(text)}}},
@@ -82,10 +83,7 @@ std::string write(const std::vector<Record>& records) {
   for (const Rule& rule : rules) known.push_back({{"id", rule.id}, {"shortDescription", {{"text", rule.text}}}});
   for (const Record& record : records) {
     for (Verdict v : record.verdicts) {
-      if (const std::optional<Cause> cause = cause_for(v, record.findings)) {
-        if (const std::string line = likeliest_line(*cause); !line.empty()) v.source = line;
-        v.note += (v.note.empty() ? "" : "; ") + cause_text(*cause);
-      }
+      if (v.cause && !likeliest_line(*v.cause).empty()) v.source = likeliest_line(*v.cause);
       if (const Rule* rule = rule_of(v); rule != nullptr && !location_of(v).is_null())
         results.push_back(result_of(v, *rule));
     }

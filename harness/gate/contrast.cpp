@@ -43,7 +43,7 @@ Judgement undecidable(const char* why) {
   j.lo = -std::numeric_limits<double>::infinity();
   j.estimate = std::numeric_limits<double>::quiet_NaN();
   j.hi = std::numeric_limits<double>::infinity();
-  j.note = why;
+  j.note = {harness::Reason::no_ratio, why};
   return j;
 }
 
@@ -71,10 +71,7 @@ Judged judge(const Contrast& c, Tolerance tolerance, bool final) {
   Judged judged;
   judged.scale = scale;
   judged.rounding = c.rounding;
-  for (std::size_t i = 0; i < c.base.size(); ++i) {
-    const auto [base, head] = c.compared.empty() ? std::array{c.base[i], c.head[i]} : c.compared[i];
-    judged.differences.push_back(stats::difference(base, head, scale, c.series.better == harness::Better::more));
-  }
+  judged.differences = stats::differences(c);
   judged.tolerance = stats::tolerance_on_scale(tolerance.share, c.series.kind, stats::median(c.base));
   if (const char* why = why_no_ratio(c)) {
     judged.differences.clear();
@@ -95,7 +92,8 @@ Judged judge(const Contrast& c, Tolerance tolerance, bool final) {
       judge(judged.differences, judged.tolerance, final, slack(c), {c.series.kind, stats::median(c.base)});
   if (is_hidden_by_rounding(judged) && c.base.size() >= looks.front().pairs) {
     judged.judgement.call = Call::unsure;
-    judged.judgement.note = "rounding hides a change of the tolerance's size; make the script print more digits";
+    judged.judgement.note = {harness::Reason::rounding, "rounding hides a change of the tolerance's size",
+                             "make the script print more digits"};
   }
   return judged;
 }

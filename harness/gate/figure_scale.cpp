@@ -70,13 +70,15 @@ FigureScale choose_scale(Contrast values, const Figure& figure, double tolerance
 
 Evidence in_own_units(Evidence evidence, const FigureScale& scale, const harness::Series& series) {
   Contrast& values = evidence.contrast;
-  values.series = series;
-  values.compared.clear();
+  for (Contrast* pairs : {&values, &evidence.fresh}) {
+    pairs->series = series;
+    pairs->compared.clear();
+    for (std::vector<double>* side : {&pairs->base, &pairs->head}) {
+      for (double& value : *side) value = own_value(value, scale);
+    }
+  }
   evidence.tolerance = scale.shown_tolerance;
   if (values.base.empty()) return evidence;
-  for (std::vector<double>* side : {&values.base, &values.head}) {
-    for (double& value : *side) value = own_value(value, scale);
-  }
   const Figure figure(series);
   const bool has_infinity = std::isinf(stats::median(values.base)) != std::isinf(stats::median(values.head));
   const auto convert = [&](auto& interval, double base) {
@@ -88,15 +90,13 @@ Evidence in_own_units(Evidence evidence, const FigureScale& scale, const harness
   if (std::optional<ConfirmationResult>& recheck = evidence.recheck) {
     // Near zero, every change becomes an infinite ratio, so one that's too small has to be refuted here.
     if (!confirmed(recheck->confirmation, 0, judged.tolerance)) recheck->adjusted_p = 1;
-    recheck->base_median = own_value(recheck->base_median, scale);
-    recheck->head_median = own_value(recheck->head_median, scale);
-    convert(recheck->confirmation, recheck->base_median);
+    convert(recheck->confirmation, evidence.fresh.base.empty() ? 0 : stats::median(evidence.fresh.base));
   }
   const double base = stats::median(values.base);
   convert(j, base);
   if (scale.uses_ratios && figure.is_ratio()) return evidence;
   if (!scale.is_relative && j.call == Call::unsure && values.base.size() >= looks.front().pairs)
-    j.note = "it varies by more than its tolerance";
+    j.note = {harness::Reason::noise, "it varies by more than its tolerance"};
   if (figure.is_ratio()) {
     judged.tolerance = std::log1p(evidence.tolerance);
     j.detectable = std::numeric_limits<double>::infinity();

@@ -20,6 +20,9 @@
 namespace gate {
 namespace {
 
+using harness::Note;
+using harness::Reason;
+
 // Mean pairs of unchanged normal benchmarks by their tolerance in spreads: 10,000 sessions a row by this very rule,
 // with a standard error of 0.1. An interval of few pairs at a small error is far wider than normal quantiles would have
 // it.
@@ -86,26 +89,27 @@ void narrow_by_sign_test(std::span<const double> differences, double tolerance, 
   j.error += stats::mcnemar_p(outliers, others) / 2;
 }
 
-std::string hopeless_note(double spread, const Measure& m) {
+Note hopeless_note(double spread, const Measure& m) {
   const auto percent = [&](double on_scale) {
     return 100 * stats::tolerance_of_scale(on_scale, m.kind, m.base_median);
   };
   if (!stats::has_shares(m.kind, m.base_median)) {
-    return fmt::format("noise {:.3g}; the old value is 0, so a percentage tolerance does not apply", spread);
+    return {Reason::noise, fmt::format("noise {:.3g}", spread),
+            "the old value is 0, so a percentage tolerance does not apply"};
   }
   const double works = std::ceil(percent(workable_tolerance(spread)));
-  return fmt::format(
-      "too noisy ({:.1f} %) for its tolerance; {}", percent(spread),
-      works > 100 * widest_tolerance ? "make it repeatable" : fmt::format("{:.0f} % or more would work", works));
+  return {Reason::noise, fmt::format("too noisy ({:.1f} %) for its tolerance", percent(spread)),
+          works > 100 * widest_tolerance ? "make it repeatable" : fmt::format("{:.0f} % or more would work", works)};
 }
 
 // More pairs than those of the last look are never taken: what else helps is a tolerance that the interval fits into.
-std::string close_note(const Judgement& j, std::size_t pairs, const Measure& m) {
+Note close_note(const Judgement& j, std::size_t pairs, const Measure& m) {
   const std::string why = fmt::format("too close to the tolerance for {} pairs", pairs);
-  if (!stats::has_shares(m.kind, m.base_median)) return why;
+  if (!stats::has_shares(m.kind, m.base_median)) return {Reason::near_tolerance, why};
   const double works = std::floor(100 * stats::tolerance_of_scale(std::max(-j.lo, j.hi), m.kind, m.base_median)) + 1;
-  return why + (works > 100 * widest_tolerance ? "; make it repeatable"
-                                               : fmt::format("; they fit a tolerance of {:.0f} %", works));
+  return {
+      Reason::near_tolerance, why,
+      works > 100 * widest_tolerance ? "make it repeatable" : fmt::format("they fit a tolerance of {:.0f} %", works)};
 }
 
 }  // namespace
@@ -137,7 +141,7 @@ Judgement judge(std::span<const double> differences, double tolerance, bool fina
     j.call = final ? Call::unsure : Call::open;
     const auto rough = stats::signed_rank_interval(differences, 1.0 / 16);
     j.lo = rough.lo, j.estimate = rough.estimate, j.hi = rough.hi, j.error = 1.0 / 16;
-    j.note = fmt::format("only {} of {} pairs measured", differences.size(), looks[0].pairs);
+    j.note = {Reason::needs_time, fmt::format("only {} of {} pairs measured", differences.size(), looks[0].pairs)};
     return j;
   }
   const Counted seen = seen_at(*look, differences.size(), final);
@@ -158,8 +162,9 @@ Judgement judge(std::span<const double> differences, double tolerance, bool fina
     // Pairs are only judged at a look, and those since the last one may not have counted.
     const auto next = std::ranges::find_if(
         looks, [&](const Look& later) { return later.pairs >= needed && later.pairs > differences.size(); });
-    j.note = needed > 0 && next != looks.end() ? fmt::format("about {} pairs would settle it", next->pairs)
-                                               : close_note(j, differences.size(), measure);
+    j.note = needed > 0 && next != looks.end()
+                 ? Note(Reason::needs_time, fmt::format("about {} pairs would settle it", next->pairs))
+                 : close_note(j, differences.size(), measure);
   }
   return j;
 }
@@ -173,9 +178,10 @@ Judgement judge_late(std::span<const double> differences, double tolerance, doub
   j.call = call_of(j.lo, j.estimate, j.hi, tolerance);
   if (j.call != Call::open) return j;
   j.call = Call::unsure;
-  j.note = workable_tolerance(j.spread) > tolerance
-               ? hopeless_note(j.spread, measure)
-               : fmt::format("too close to the tolerance for {} pairs", differences.size());
+  j.note =
+      workable_tolerance(j.spread) > tolerance
+          ? hopeless_note(j.spread, measure)
+          : Note(Reason::near_tolerance, fmt::format("too close to the tolerance for {} pairs", differences.size()));
   return j;
 }
 

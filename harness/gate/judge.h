@@ -45,7 +45,7 @@ struct Judgement {
   double error = 0;       // one-sided, of the interval
   double spread = 0;      // of the pairs: robust standard deviation; 0 where a change is infinite
   double detectable = 0;  // smallest change that an interval of this width shows in nine of ten cases
-  std::string note;
+  harness::Note note;
 };
 
 // What the differences are of, for notes that tell them as shares.

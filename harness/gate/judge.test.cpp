@@ -106,7 +106,7 @@ TEST(Judge, AllValuesEqualIsDecidedAtOnce) {
 TEST(Judge, HopelessSpreadTakesNoMoreTimeAndNamesTheTolerance) {
   const Judgement j = judge(around(0.01, 8, 0.06), five, false);
   EXPECT_EQ(j.call, Call::unsure);
-  EXPECT_NE(j.note.find("% or more would work"), std::string::npos);
+  EXPECT_NE(j.note.text().find("% or more would work"), std::string::npos);
   // The spread of 8 pairs is rough: an estimate beyond it is worth more of them.
   EXPECT_EQ(judge(around(0.14, 8, 0.045), five, false).call, Call::open);
 }
@@ -116,7 +116,7 @@ TEST(Judge, OnePairThatWentWrongIsNoReasonToGiveUp) {
   seen[2] = 0.2;
   const Judgement j = judge(seen, five, true);
   EXPECT_EQ(j.call, Call::unsure);
-  EXPECT_TRUE(j.note.starts_with("about ")) << j.note;
+  EXPECT_TRUE(j.note.text().starts_with("about ")) << j.note.text();
 }
 
 TEST(Judge, TheNoteSaysWhatWouldDecide) {
@@ -126,12 +126,12 @@ TEST(Judge, TheNoteSaysWhatWouldDecide) {
       const std::vector<double> seen = around(change, pairs, 0.06 / double(pairs));
       const Judgement j = judge(seen, five, true);
       if (j.call != Call::unsure) continue;
-      if (j.note.starts_with("too close")) {
-        const double works = std::stod(j.note.substr(j.note.rfind(" of ") + 4)) / 100;
-        EXPECT_EQ(judge(seen, std::log1p(works), true).call, Call::same) << j.note;
+      if (j.note.text().starts_with("too close")) {
+        const double works = std::stod(j.note.text().substr(j.note.text().rfind(" of ") + 4)) / 100;
+        EXPECT_EQ(judge(seen, std::log1p(works), true).call, Call::same) << j.note.text();
         ++by_tolerance;
-      } else if (j.note.starts_with("about ")) {
-        const int needed = std::stoi(j.note.substr(std::string("about ").size()));
+      } else if (j.note.text().starts_with("about ")) {
+        const int needed = std::stoi(j.note.text().substr(std::string("about ").size()));
         EXPECT_GT(needed, int(pairs));
         EXPECT_LE(needed, int(looks.back().pairs)) << "more are never taken";
         ++by_pairs;
@@ -202,7 +202,7 @@ TEST(Judge, NotesTellSharesWhateverTheKind) {
     for (const double d : around(0, 8, row.step)) {
       c.head.push_back(c.series.kind == "bytes" ? row.base * std::exp(d) : row.base + d);
     }
-    EXPECT_EQ(judge(c, 0.05, true).judgement.note, row.note) << row.kind << " " << row.base;
+    EXPECT_EQ(judge(c, 0.05, true).judgement.note.text(), row.note) << row.kind << " " << row.base;
   }
 }
 
@@ -391,7 +391,7 @@ TEST(Judge, AsksForMorePairsThanThereAre) {
   for (std::size_t i = 0; i < 400; ++i) {
     std::vector<double> differences(8 + i % 10);
     for (double& d : differences) d = noise(random);
-    const std::string note = judge(differences, five, true).note;
+    const std::string note = judge(differences, five, true).note.text();
     if (!note.starts_with("about ")) continue;
     ++asked;
     EXPECT_GT(std::stoul(note.substr(6)), differences.size()) << note;

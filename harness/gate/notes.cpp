@@ -54,18 +54,18 @@ std::string load_note(const Judged& judged, const Contrast& contrast) {
          "difference may be larger";
 }
 
-std::string noise_note(const Judged& judged, std::span<const std::vector<double>> base,
-                       std::span<const std::vector<double>> head) {
-  if (judged.judgement.call != Call::unsure || judged.judgement.spread == 0) return "";
+harness::Note noise_note(const Judged& judged, std::span<const std::vector<double>> base,
+                         std::span<const std::vector<double>> head) {
+  if (judged.judgement.call != Call::unsure || judged.judgement.spread == 0) return {};
   std::vector<double> within;
   for (std::size_t i = 0; i < std::min(base.size(), head.size()); ++i) {
     within.push_back(variance_on(judged.scale, base[i]) + variance_on(judged.scale, head[i]));
   }
   const auto source = stats::noise_sources(judged.differences, within).dominant();
-  if (source == "within launches") return "the noise is within single processes";
-  if (source == "between pairs") return "the noise is between pairs";
-  if (source == "drift") return "it drifted during the measurement; measure again";
-  return "";
+  if (source == "within launches") return {harness::Reason::noise, "the noise is within single processes"};
+  if (source == "between pairs") return {harness::Reason::noise, "the noise is between pairs"};
+  if (source == "drift") return {harness::Reason::noise, "it drifted during the measurement", "measure again"};
+  return {};
 }
 
 }  // namespace gate

@@ -13,10 +13,14 @@ namespace gate {
 // two-sided p, adjusted for the looks and by Benjamini-Hochberg over all that were judged, is at most 5 %.
 std::vector<bool> small_changes(std::span<const Judged> judged);
 
-// Where the spread of the pairs comes from, in words; "" where it needs no lowering. `base` and
+inline harness::Note small_change_note() {
+  return {harness::Reason::within_tolerance, "a real change, but within the tolerance"};
+}
+
+// Where the spread of the pairs comes from, in words; nothing where it needs no lowering. `base` and
 // `head` hold the batches of each pair's launches.
-std::string noise_note(const Judged& judged, std::span<const std::vector<double>> base,
-                       std::span<const std::vector<double>> head);
+harness::Note noise_note(const Judged& judged, std::span<const std::vector<double>> base,
+                         std::span<const std::vector<double>> head);
 
 // A remark for a change that may look too small, or "": other programs slowed the benchmark by half or more in some
 // pairs, as happens if it needs much memory. Both versions then wait longer for the same things, so the ratio of their

@@ -54,11 +54,11 @@ TEST(NoiseNote, NamesWhereTheNoiseIs) {
   const Judged noisy = judged_of(around(0.04, 0.06, 40));
   ASSERT_EQ(noisy.judgement.call, Call::unsure);
   const std::vector<std::vector<double>> still(40, {1, 1, 1}), scattered(40, {0.7, 1, 1.3});
-  EXPECT_NE(noise_note(noisy, still, still).find("between pairs"), std::string::npos);
-  EXPECT_NE(noise_note(noisy, scattered, scattered).find("within single processes"), std::string::npos);
+  EXPECT_NE(noise_note(noisy, still, still).text().find("between pairs"), std::string::npos);
+  EXPECT_NE(noise_note(noisy, scattered, scattered).text().find("within single processes"), std::string::npos);
   std::vector<double> drifting;
   for (int i = 0; i < 40; ++i) drifting.push_back(0.005 * i - 0.07);
-  EXPECT_NE(noise_note(judged_of(drifting), still, still).find("drifted"), std::string::npos);
+  EXPECT_NE(noise_note(judged_of(drifting), still, still).text().find("drifted"), std::string::npos);
   // A count's differences are no ratios, and neither is what its launches scatter by.
   Contrast counted;
   counted.series.kind = "count";
@@ -67,8 +67,9 @@ TEST(NoiseNote, NamesWhereTheNoiseIs) {
     counted.head.push_back(100 + d);
   }
   const std::vector<std::vector<double>> wide(40, {70, 100, 130});
-  EXPECT_NE(noise_note(judge(counted, 0.05, true), wide, wide).find("within single processes"), std::string::npos);
-  EXPECT_EQ(noise_note(judged_of(around(0, 0.001, 8)), still, still), "") << "what is decided needs no advice";
+  EXPECT_NE(noise_note(judge(counted, 0.05, true), wide, wide).text().find("within single processes"),
+            std::string::npos);
+  EXPECT_EQ(noise_note(judged_of(around(0, 0.001, 8)), still, still).text(), "") << "what is decided needs no advice";
 }
 
 TEST(LoadNote, TellsThatAChangeMayBeLarger) {

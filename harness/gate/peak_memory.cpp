@@ -33,8 +33,10 @@ Judgement judgement_of(const stats::Interval& shift, double tolerance, std::size
     j.call = Call::faster;
   } else {
     j.call = Call::unsure;
-    j.note = std::isfinite(shift.lo) ? "its memory differs too much from process to process"
-                                     : fmt::format("only {} of {} pairs measured", pairs, looks[0].pairs);
+    j.note = std::isfinite(shift.lo)
+                 ? harness::Note(harness::Reason::noise, "its memory differs too much from process to process")
+                 : harness::Note(harness::Reason::needs_time,
+                                 fmt::format("only {} of {} pairs measured", pairs, looks[0].pairs));
   }
   return j;
 }

@@ -49,7 +49,7 @@ TEST(Peaks, AreJudgedFromEightLaunches) {
   const harness::Verdict more = verdict_on(peaks_of("convert", 50'000'000, 200'000'000));
   EXPECT_EQ(more.verdict, "slower");
   EXPECT_NEAR(std::exp(*more.change), 4, 0.01);
-  EXPECT_TRUE(more.note.empty()) << more.note;
+  EXPECT_TRUE(more.note.empty()) << more.note.text();
   EXPECT_DOUBLE_EQ(*more.base_median, 50'014'336);
   EXPECT_EQ(verdict_on(peaks_of("convert", 200'000'000, 50'000'000)).verdict, "faster");
   EXPECT_EQ(verdict_on(peaks_of("convert", 50'000'000, 50'000'000)).verdict, "same");
@@ -65,7 +65,7 @@ TEST(Peaks, AreUnsureIfTheyVaryBetweenLaunches) {
   for (std::size_t i = 0; i < 8; ++i) c.head[i] *= i % 2 == 0 ? 0.8 : 1.25;
   const harness::Verdict v = verdict_on(c);
   EXPECT_EQ(v.verdict, "unsure");
-  EXPECT_NE(v.note.find("from process to process"), std::string::npos) << v.note;
+  EXPECT_NE(v.note.text().find("from process to process"), std::string::npos) << v.note.text();
 }
 
 TEST(Peaks, AreUnsureWithTooFewLaunches) {
@@ -74,7 +74,7 @@ TEST(Peaks, AreUnsureWithTooFewLaunches) {
   c.head.resize(3);
   const harness::Verdict v = verdict_on(c);
   EXPECT_EQ(v.verdict, "unsure");
-  EXPECT_EQ(v.note, "only 3 of 8 pairs measured");
+  EXPECT_EQ(v.note.text(), "only 3 of 8 pairs measured");
 }
 
 }  // namespace

@@ -33,7 +33,7 @@ Verdict slower(const Series& s, double change, double base = 1e-6, double error 
   v.change = change;
   v.error = error;
   v.confirmed = true;
-  v.note = "confirmed by 12 fresh pairs";
+  v.note = {harness::Reason::unknown, "confirmed by 12 fresh pairs"};
   return v;
 }
 
@@ -62,7 +62,7 @@ TEST(Overrides, LessThanTheMinimumIsNeverSlower) {
   EXPECT_TRUE(apply_policy(policy, now, verdicts).empty());
   EXPECT_EQ(verdicts[0].verdict, "same");
   EXPECT_EQ(verdicts[0].severity, "");
-  EXPECT_THAT(verdicts[0].note, HasSubstr("20 ns"));
+  EXPECT_THAT(verdicts[0].note.text(), HasSubstr("20 ns"));
   EXPECT_EQ(verdicts[1].verdict, "slower");
 }
 
@@ -153,7 +153,7 @@ TEST(Overrides, AChangeFromNothingIsBeyondEveryShare) {
   apply_policy(policy, now, verdicts);
   EXPECT_EQ(verdicts[0].severity, "critical");
   EXPECT_TRUE(verdicts[0].accepted.empty());
-  EXPECT_THAT(verdicts[0].note, HasSubstr("more than the +900 % that ann accepted"));
+  EXPECT_THAT(verdicts[0].note.text(), HasSubstr("more than the +900 % that ann accepted"));
 }
 
 TEST(Acknowledgements, ExcuseWithinLimitLaneAndDate) {
@@ -184,7 +184,7 @@ TEST(Acknowledgements, ExcuseWithinLimitLaneAndDate) {
     EXPECT_EQ(findings.size(), c.given.until < now ? 1u : 0u) << c.what;
     for (const Finding& f : findings) EXPECT_EQ(f.code, "P404");
     if (c.excused) {
-      EXPECT_THAT(verdicts[0].note, HasSubstr("accepted by ann until 2026-06-15, up to +12 %: bounds checks"));
+      EXPECT_THAT(verdicts[0].note.text(), HasSubstr("accepted by ann until 2026-06-15, up to +12 %: bounds checks"));
       EXPECT_EQ(verdicts[0].accepted, (Acceptance{"ann", "2026-06-15", 0.12, "bounds checks"}));
       EXPECT_EQ(verdicts[0].accepted.text(), "by ann until 2026-06-15, up to +12 %: bounds checks");
       EXPECT_EQ(counts(verdicts), "1 acknowledged");
@@ -200,9 +200,9 @@ TEST(Acknowledgements, TheLastThatHoldsSpeaksAndOthersAreUntouched) {
   verdicts[2].verdict = "unsure";
   apply_policy(policy, now, verdicts);
   EXPECT_TRUE(verdicts[0].accepted.empty());
-  EXPECT_THAT(verdicts[0].note, HasSubstr("more than the +10 % that bob accepted"));
-  EXPECT_EQ(verdicts[1].note, "confirmed by 12 fresh pairs");
-  EXPECT_EQ(verdicts[2].note, "confirmed by 12 fresh pairs");
+  EXPECT_THAT(verdicts[0].note.text(), HasSubstr("more than the +10 % that bob accepted"));
+  EXPECT_EQ(verdicts[1].note.text(), "confirmed by 12 fresh pairs");
+  EXPECT_EQ(verdicts[2].note.text(), "confirmed by 12 fresh pairs");
 }
 
 TEST(PolicyEdits, EveryKeyIsTold) {

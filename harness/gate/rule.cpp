@@ -203,7 +203,7 @@ std::optional<Judgement> judge_agreement(const Judged& judged, double slack) {
   j.call = Call::same;
   j.error = std::ldexp(1.0, -int(all.size()));
   j.detectable = std::max(judged.tolerance / 2, stats::detectable_change((j.hi - j.lo) / 2, j.error));
-  j.note.clear();
+  j.note = {};
   return j;
 }
 

@@ -107,9 +107,9 @@ TEST(Settle, AnUnconfirmedChangeOfACountIsAShareOfItsBase) {
   apply(fresh, 0.5, 20, first, of_none);
   first.judgement.estimate = 0.12;
   apply(fresh, 0.5, 20, first, share);
-  EXPECT_EQ(of_ten.note.rfind("looked slower (+30.0 %), but 20 more pairs", 0), 0u) << of_ten.note;
-  EXPECT_EQ(of_none.note.rfind("looked slower (+3), but 20 more pairs", 0), 0u) << of_none.note;
-  EXPECT_EQ(share.note.rfind("looked slower (+12.0 %), but 20 more pairs", 0), 0u) << share.note;
+  EXPECT_EQ(of_ten.note.text().rfind("looked slower (+30.0 %), but 20 more pairs", 0), 0u) << of_ten.note.text();
+  EXPECT_EQ(of_none.note.text().rfind("looked slower (+3), but 20 more pairs", 0), 0u) << of_none.note.text();
+  EXPECT_EQ(share.note.text().rfind("looked slower (+12.0 %), but 20 more pairs", 0), 0u) << share.note.text();
 }
 
 TEST(Settle, AVerdictSaysWhyItWasNotConfirmed) {
@@ -120,13 +120,14 @@ TEST(Settle, AVerdictSaysWhyItWasNotConfirmed) {
   harness::Verdict unmeasured, other, agreeing;
   apply(settled[2].confirmation, settled[2].adjusted_p, 8, few.first, agreeing);
   EXPECT_EQ(agreeing.verdict, "unsure");
-  EXPECT_EQ(agreeing.note,
+  EXPECT_EQ(agreeing.note.text(),
             "looked slower (+10.5 %), 8 more pairs agree (+10.6 %), and at least 9 are needed; allow more time");
   apply(settled[0].confirmation, settled[0].adjusted_p, 0, without.first, unmeasured);
   apply(settled[1].confirmation, settled[1].adjusted_p, 20, refused.first, other);
   EXPECT_EQ(unmeasured.verdict, "unsure");
-  EXPECT_EQ(unmeasured.note, "looked slower (+0.0 %), but time ran out before it was confirmed; allow more time");
-  EXPECT_NE(other.note.find("but 20 more pairs did not confirm it ("), std::string::npos) << other.note;
+  EXPECT_EQ(unmeasured.note.text(),
+            "looked slower (+0.0 %), but time ran out before it was confirmed; allow more time");
+  EXPECT_NE(other.note.text().find("but 20 more pairs did not confirm it ("), std::string::npos) << other.note.text();
 }
 
 }  // namespace

@@ -125,7 +125,7 @@ std::string text_of(Remedy remedy, const Verdict& v, std::span<const Verdict* co
     case Remedy::less_noise:
       return fmt::format("its results vary by {}. Make it repeatable, or leave it out", share_text(scatter(v), v));
     default:
-      return v.note;
+      return v.note.text();
   }
 }
 

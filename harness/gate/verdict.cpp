@@ -7,11 +7,13 @@
 #include <limits>
 
 #include "harness/config/accepted_file.h"
+#include "harness/gate/notes.h"
 #include "harness/gate/policy.h"
 #include "harness/gate/settle.h"
 #include "harness/gate/unsure.h"
 #include "harness/model/figure.h"
 #include "harness/model/memory_metrics.h"
+#include "harness/stats/pair_values.h"
 #include "harness/stats/signed_rank.h"
 #include "harness/stats/summary.h"
 
@@ -54,13 +56,20 @@ std::size_t min_pairs_to_confirm(const Confirmation& c, double adjusted_p, std::
   return std::clamp(min_pairs, pairs + 1, std::max(pairs + 1, planned_pairs(first)));
 }
 
-std::string why_unconfirmed(const Verdict& v, std::size_t pairs, std::size_t min_pairs, const std::string& new_change) {
-  if (pairs == 0) return "but time ran out before it was confirmed; allow more time";
+// `first_look` is a text such as "looked slower (+8.0 %)".
+Note why_unconfirmed(const Verdict& v, const std::string& first_look, std::size_t pairs, std::size_t min_pairs,
+                     const std::string& new_change) {
+  if (pairs == 0) return time_ran_out(first_look + ", but time ran out before it was confirmed");
   if (v.lacks_pairs) {
-    return fmt::format("{} more pairs agree ({}), and at least {} are needed; allow more time", pairs, new_change,
-                       min_pairs);
+    return time_ran_out(fmt::format("{}, {} more pairs agree ({}), and at least {} are needed", first_look, pairs,
+                                    new_change, min_pairs));
   }
-  return fmt::format("but {} more pairs did not confirm it ({})", pairs, new_change);
+  return {Reason::not_confirmed,
+          fmt::format("{}, but {} more pairs did not confirm it ({})", first_look, pairs, new_change)};
+}
+
+std::string first_look_text(const Verdict& v, bool is_worse, const Judged& first) {
+  return fmt::format("looked {} ({})", direction_word(v.series, is_worse), change_text(first.judgement.estimate, v));
 }
 
 Severity severity(double change, const Verdict& v) {
@@ -77,10 +86,6 @@ double change_as_fraction(const Verdict& v) {
 
 std::string percent(double share) { return fmt::format("{:g} %", 100 * share); }
 
-std::string joined(const std::string& before, const std::string& after) {
-  return before.empty() ? after : after.empty() ? before : before + "; " + after;
-}
-
 void ignore_change_below_minimum(const Policy& policy, Verdict& v) {
   const Override o = in_force(policy, v.series);
   if (!o.minimum || !v.base_median) return;
@@ -90,7 +95,8 @@ void ignore_change_below_minimum(const Policy& policy, Verdict& v) {
   if (std::abs(head - base) >= o.minimum->value) return;
   v.verdict = VerdictKind::same;
   v.severity = Severity::none;
-  v.note = joined("smaller than the least change that counts, " + minimum_text(*o.minimum), v.note);
+  v.note =
+      Note(Reason::below_minimum, "smaller than the least change that counts, " + minimum_text(*o.minimum)) + v.note;
 }
 
 void apply_critical_threshold(const Policy& policy, Verdict& v) {
@@ -120,11 +126,12 @@ bool accept_by_new_files(const Policy& policy, Verdict& v) {
                              ? *v.change <= allowed_change(limit, v.series, base)
                              : v.head_median && std::abs(*v.head_median - base) <= limit.amount * (1 + limit.fraction);
   if (!is_within) {
-    v.note = joined("more than the " + slowdown_limit_text(limit) + " that was accepted", v.note);
+    v.note = Note(Reason::beyond_accepted_limit, "more than the " + slowdown_limit_text(limit) + " that was accepted") +
+             v.note;
     return false;
   }
   v.accepted = {first->file, "", limit.amount > 0 ? 0 : limit.fraction, first->reason};
-  v.note = joined("accepted " + v.accepted.text(), v.note);
+  v.note = Note(Reason::accepted, "accepted " + v.accepted.text()) + v.note;
   return true;
 }
 
@@ -142,17 +149,20 @@ void acknowledge(const Policy& policy, Date today, Verdict& v) {
   const std::optional<Acceptance> entry = acceptance_by_file(policy, today, v.series, false);
   if (!entry) return;
   if (change_as_fraction(v) > entry->limit) {
-    v.note = joined(fmt::format("more than the +{} that {} accepted", percent(entry->limit), entry->owner), v.note);
+    const std::string excess = fmt::format("more than the +{} that {} accepted", percent(entry->limit), entry->owner);
+    v.note = Note(Reason::beyond_accepted_limit, excess) + v.note;
     return;
   }
   v.accepted = *entry;
-  v.note = joined("accepted " + v.accepted.text(), v.note);
+  v.note = Note(Reason::accepted, "accepted " + v.accepted.text()) + v.note;
 }
 
 // Imported pairs can't be measured again, so later rounds of the same file serve as the confirmation.
-std::string recorded_note(const Verdict& v, const ConfirmationResult& recheck, const char* direction) {
-  if (v.confirmed.value_or(false)) return fmt::format("confirmed by the last {} rounds", recheck.pairs);
-  return fmt::format("looks {}, but the last {} rounds do not confirm it", direction, recheck.pairs);
+Note recorded_note(const Verdict& v, const ConfirmationResult& recheck, const char* direction) {
+  if (v.confirmed.value_or(false))
+    return {Reason::confirmed, fmt::format("confirmed by the last {} rounds", recheck.pairs)};
+  return {Reason::not_confirmed,
+          fmt::format("looks {}, but the last {} rounds do not confirm it", direction, recheck.pairs)};
 }
 
 Unmeasured reason_of(const Obstacle& obstacle) {
@@ -177,7 +187,7 @@ Verdict verdict_without_pairs(const Series& series, const Obstacle& obstacle) {
   Verdict v;
   v.series = series;
   v.verdict = obstacle.kind;
-  v.note = obstacle.why;
+  v.note = {obstacle.kind == VerdictKind::failed ? Reason::failed : Reason::not_measured, obstacle.why};
   v.unmeasured = reason_of(obstacle);
   v.base_failure = obstacle.base_failure;
   return v;
@@ -190,10 +200,9 @@ Verdict verdict_for_unchanged_code(const Evidence& e) {
   v.verdict = VerdictKind::same;
   v.change = v.lo = v.hi = 0;
   v.tolerance = e.tolerance;
-  v.note = "runs unchanged code";
+  v.note = {Reason::not_measured, "runs unchanged code"};
   v.source = e.source;
   v.unmeasured = Unmeasured::unchanged_code;
-  v.runs_unchanged_code = true;
   return v;
 }
 
@@ -209,7 +218,7 @@ void apply_slow_runs(const Evidence& e, Verdict& v) {
     v.verdict = VerdictKind::unsure;
     v.hi.reset();
     v.confirmed.reset();
-    v.note = joined(count + ", and time ran out before more could settle it; allow more time", e.remark);
+    v.note = time_ran_out(count + ", and time ran out before more could settle it") + e.remark;
     return;
   }
   v.verdict = VerdictKind::slower;
@@ -219,18 +228,29 @@ void apply_slow_runs(const Evidence& e, Verdict& v) {
   v.lo = runs.lo, v.change = runs.change, v.hi = runs.hi;
   v.error = confirmation_error;
   v.p = 1 / runs.evidence;
-  v.note = joined("judged by the mean, because " + count, e.remark);
+  v.note = Note(Reason::slow_runs, "judged by the mean, because " + count) + e.remark;
+  Contrast all{v.series, e.contrast.base, e.contrast.head};
+  if (runs.pairs > all.base.size()) {  // The confirmation's pairs count, too.
+    all.base.append_range(e.fresh.base);
+    all.head.append_range(e.fresh.head);
+  }
+  v.values = stats::pair_values(all);
 }
 
 }  // namespace
+
+void set_deciding_pairs(const Contrast& pairs, Verdict& v) {
+  v.values = stats::pair_values(pairs);
+  v.base_median = known(stats::median(pairs.base));
+  v.head_median = known(stats::median(pairs.head));
+}
 
 Verdict verdict_of(const Contrast& c, const Judged& judged, double tolerance) {
   const Judgement& j = judged.judgement;
   Verdict v;
   v.series = c.series;
   v.pairs = std::int64_t(c.base.size());
-  v.base_median = known(stats::median(c.base));
-  v.head_median = known(stats::median(c.head));
+  set_deciding_pairs(c, v);
   v.change = finite(j.estimate);
   v.lo = finite(j.lo);
   v.hi = finite(j.hi);
@@ -274,9 +294,8 @@ void apply(const Confirmation& c, double adjusted_p, std::size_t pairs, const Ju
     v.lacks_pairs = lacks_pairs(c, pairs, first);
     // A benchmark that looked faster may be slower after all, so the upper bound has to cover the new pairs.
     if (!worse && pairs > 0) v.hi = finite(std::max(first.judgement.hi, std::isfinite(c.hi) ? c.hi : c.estimate));
-    v.note =
-        fmt::format("looked {} ({}), ", direction_word(v.series, worse), change_text(first.judgement.estimate, v)) +
-        why_unconfirmed(v, pairs, min_pairs_to_confirm(c, adjusted_p, pairs, first), change_text(c.estimate, v));
+    v.note = why_unconfirmed(v, first_look_text(v, worse, first), pairs,
+                             min_pairs_to_confirm(c, adjusted_p, pairs, first), change_text(c.estimate, v));
     return;
   }
   v.verdict = is_same ? VerdictKind::same : worse ? VerdictKind::slower : VerdictKind::faster;
@@ -285,7 +304,7 @@ void apply(const Confirmation& c, double adjusted_p, std::size_t pairs, const Ju
   v.hi = finite(c.hi);
   v.p = adjusted_p;
   v.error = 0.01;
-  v.note = is_same && (c.lo > 0 || c.hi < 0) ? "a real change, but within the tolerance" : "";
+  v.note = is_same && (c.lo > 0 || c.hi < 0) ? small_change_note() : Note();
   if (worse && !is_same) v.severity = severity(c.estimate, v);
 }
 
@@ -304,13 +323,14 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
     const bool is_removed = v.verdict == VerdictKind::missing && e.obstacle->reason == Unmeasured::none;
     if (const auto accepted = is_removed ? acceptance_by_file(policy, today, v.series, true) : std::nullopt) {
       v.verdict = VerdictKind::skipped;
-      v.note = "removed, as accepted " + accepted->text();
+      v.note = {Reason::accepted, "removed, as accepted " + accepted->text()};
     }
     return v;
   }
   v = verdict_of(e.contrast, e.judged, e.tolerance);
   if (is_heap_metric(v.series)) v.tolerance = e.tolerance;  // It can't be derived from a base of 0.
-  v.note = joined(v.note, e.remark);
+  v.note += e.remark;
+  v.other_metrics = e.other_metrics;
   v.source = e.source;
   v.pairing = e.pairing;
   v.lacks_pairs = e.lacks_pairs;
@@ -319,7 +339,7 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
   const char* const direction = direction_word(v.series, e.judged.judgement.call == Call::suspect);
   if (e.recheck && !e.recheck->failure.empty()) {
     v.verdict = VerdictKind::failed;
-    v.note = e.recheck->failure;
+    v.note = {Reason::failed, e.recheck->failure};
     v.base_failure = e.recheck->base_failure;
   } else if (e.recheck) {
     apply(e.recheck->confirmation, e.recheck->adjusted_p, e.recheck->pairs, e.judged, v);
@@ -328,24 +348,20 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
     if (e.recheck->is_first_look) {
       v.fresh_pairs.reset();
       v.error = e.judged.judgement.error;
-      v.note = is_settled ? "" : fmt::format("looks {}, but {} pairs are too few to tell", direction, e.recheck->pairs);
+      const std::string doubt = fmt::format("looks {}, but {} pairs are too few to tell", direction, e.recheck->pairs);
+      v.note = is_settled ? Note() : Note(Reason::not_confirmed, doubt);
     }
-    if (is_settled && !e.recheck->recorded && !e.recheck->is_first_look) {
-      // Use the new pairs' medians, so that their ratio matches the reported change.
-      v.base_median = known(e.recheck->base_median);
-      v.head_median = known(e.recheck->head_median);
-    }
-    if (is_settled) v.note = joined(v.note, e.remark);
+    if (is_settled && !e.recheck->recorded && !e.recheck->is_first_look) set_deciding_pairs(e.fresh, v);
+    if (is_settled) v.note += e.remark;
   } else if (!e.long_run_contradiction.empty()) {
-    v.note = fmt::format("short runs show {}, but {}; allow more time", change_text(v.change.value_or(0), v),
-                         e.long_run_contradiction);
+    v.note = time_ran_out(
+        fmt::format("short runs show {}, but {}", change_text(v.change.value_or(0), v), e.long_run_contradiction));
     v.lacks_pairs = true;
   } else if (e.lacks_pairs && v.pairs >= std::int64_t(looks.front().pairs)) {
-    v.note = fmt::format("looked {} ({}), {}", direction_word(v.series, true),
-                         change_text(e.judged.judgement.estimate, v), why_unconfirmed(v, 0, 0, ""));
+    v.note = why_unconfirmed(v, first_look_text(v, true, e.judged), 0, 0, "");
     v.confirmed = false;
   } else if (needs_confirmation(e.judged)) {
-    v.note = fmt::format("looks {}, but was not confirmed", direction);
+    v.note = {Reason::not_confirmed, fmt::format("looks {}, but was not confirmed", direction)};
     v.lacks_pairs |= e.judged.judgement.call == Call::suspect;
   }
   if (v.verdict == VerdictKind::unsure && e.far_slower_pairs > 0) {
@@ -353,23 +369,24 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
     v.severity = severity(e.judged.judgement.estimate, v);
     v.confirmed = false;
     v.lacks_pairs = false;
-    v.note = joined(e.far_slower_pairs < looks.front().pairs ? "time ran out, but it was far slower in every pair"
-                                                             : "time ran out, but its pairs so far prove the change",
-                    e.remark);
+    const char* const proof = e.far_slower_pairs < looks.front().pairs
+                                  ? "time ran out, but it was far slower in every pair"
+                                  : "time ran out, but its pairs so far prove the change";
+    v.note = Note(Reason::needs_time, proof) + e.remark;
   }
   apply_slow_runs(e, v);
   apply_policy(policy, today, v);
   if (e.lacks_long_run && (v.verdict == VerdictKind::same || v.verdict == VerdictKind::faster)) {
-    v.note = joined(
-        fmt::format("short runs show {}, but time ran out before a long run could rule out rare costs; allow more time",
-                    change_text(v.change.value_or(0), v)),
-        e.remark);
+    v.note =
+        time_ran_out(fmt::format("short runs show {}, but time ran out before a long run could rule out rare costs",
+                                 change_text(v.change.value_or(0), v))) +
+        e.remark;
     v.verdict = VerdictKind::unsure;
     v.lacks_pairs = true;
     v.confirmed.reset();
   }
   if (e.lacks_long_run && v.verdict == VerdictKind::slower && e.far_slower_pairs == 0)
-    v.note = joined(v.note, "time ran out before long runs could check its size");
+    v.note += {Reason::needs_time, "time ran out before long runs could check its size"};
   if (e.lacks_long_run && v.verdict == VerdictKind::unsure) {
     v.hi.reset();
     v.lacks_pairs = true;

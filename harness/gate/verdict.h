@@ -27,7 +27,6 @@ struct ConfirmationResult {
   Confirmation confirmation;
   double adjusted_p = 1;  // corrected for all benchmarks that the session measured again
   std::size_t pairs = 0;
-  double base_median = 0, head_median = 0;
   std::string failure = {};       // the error message, or ""
   std::string base_failure = {};  // the old version's error message, or ""
   bool recorded = false;          // uses rounds of a file that weren't judged before, instead of new pairs
@@ -42,7 +41,8 @@ struct Evidence {
   double tolerance = 0;  // as a fraction
   harness::Pairing pairing = harness::Pairing::none;
   std::optional<ConfirmationResult> recheck = {};   // the confirmation, if one was needed
-  std::string remark = {};                          // a note for the user, such as the source of noise
+  Contrast fresh = {};                              // the confirmation's pairs
+  harness::Note remark = {};                        // such as the source of noise
   std::optional<double> layout_spread = {};         // the part of the spread that code layout causes
   std::string source = {};                          // file:line where head declares it
   bool runs_unchanged_code = false;                 // the same machine code on the same data: nothing was measured
@@ -53,6 +53,7 @@ struct Evidence {
   bool lacks_pairs = false;                         // time ran out before it was settled
   SlowRuns slow_runs = {};                          // only if they decide the verdict, or forbid a pass
   bool is_slower_by_mean = false;
+  std::vector<harness::OtherMetric> other_metrics = {};
 };
 
 harness::Verdict decide(const Evidence& evidence, const harness::Policy& policy, harness::Date today);
@@ -68,6 +69,8 @@ harness::Verdict verdict_of(const Contrast& contrast, const Judged& judged, doub
 // Adds the result of the confirmation.
 void apply(const Confirmation& confirmation, double adjusted_p, std::size_t pairs, const Judged& first,
            harness::Verdict& verdict);
+// Makes these the pairs that decided the verdict, and takes its medians from them.
+void set_deciding_pairs(const Contrast& pairs, harness::Verdict& verdict);
 // Applies the project's rules: a change below the minimum is `same`, and a slowdown that somebody accepted is
 // acknowledged.
 void apply_policy(const harness::Policy& policy, harness::Date today, harness::Verdict& verdict);

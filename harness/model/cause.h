@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/model/model.h"
+#include "harness/support/words.h"
 
 namespace harness {
 
@@ -36,12 +36,16 @@ struct CauseCommit {
   std::string id = {}, subject = {};
   std::size_t position = 0, count = 0;  // This is commit `position` of the `count` on the branch.
   bool is_bisected = false;             // If false, this is the branch's only commit that edits the line.
+
+  bool operator==(const CauseCommit&) const = default;
 };
 
 // A call stack, and its time in both versions, as fractions of the old version's time.
 struct StackTimes {
   std::vector<std::string> functions = {};  // the outermost first
   double base = 0, head = 0;
+
+  bool operator==(const StackTimes&) const = default;
 };
 
 // A changed line that may have caused the slowdown, although no profile shows that.
@@ -50,6 +54,8 @@ struct Suspect {
   int line = 0;  // For a removed line, this is the one that followed it.
   std::string text = {};
   bool is_removed = false;
+
+  bool operator==(const Suspect&) const = default;
 };
 
 struct Cause {
@@ -67,6 +73,8 @@ struct Cause {
   std::vector<StackTimes> stacks = {};
 
   std::vector<Suspect> suspects = {};  // the likeliest first; only if `line` is 0
+
+  bool operator==(const Cause&) const = default;
 };
 
 }  // namespace harness

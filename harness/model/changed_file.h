@@ -25,6 +25,8 @@ struct ChangedFile {
   std::string path;  // relative to the root of the repository
   Word<FileCoverage> coverage = FileCoverage::unused;
   std::vector<std::string> benchmarks = {};
+
+  bool operator==(const ChangedFile&) const = default;
 };
 
 }  // namespace harness

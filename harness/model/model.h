@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/model/cause.h"
+#include "harness/model/note.h"
 #include "harness/model/outcome.h"
 #include "harness/model/platforms.h"
 #include "harness/support/words.h"
@@ -41,10 +43,10 @@ constexpr std::array<std::string_view, 3> words_of(Side) { return {"base", "head
 enum class Pairing { none, solo, twin, lockstep, alternate };
 constexpr std::array<std::string_view, 5> words_of(Pairing) { return {"", "solo", "twin", "lockstep", "alternate"}; }
 
-// Why a successful launch doesn't count: it was repeated because something disturbed it, or it had another purpose (a
-// long run, a probe of code layouts, or half of a ratio).
-enum class Aside { none, repeated, apart };
-constexpr std::array<std::string_view, 3> words_of(Aside) { return {"", "repeated", "apart"}; }
+// Why a successful launch doesn't count: it was repeated because something disturbed it, it had another purpose (a long
+// run, a probe of code layouts, or half of a ratio), or later pairs replaced it.
+enum class Aside { none, repeated, apart, replaced };
+constexpr std::array<std::string_view, 4> words_of(Aside) { return {"", "repeated", "apart", "replaced"}; }
 
 // `added` is written as "new". A benchmark is `skipped` if the suites of both sides say that they don't run it here.
 enum class VerdictKind { slower, faster, same, unsure, failed, missing, added, incomparable, skipped };
@@ -78,7 +80,7 @@ struct Series {
   std::string clock = "cpu";  // cpu | process_cpu | wall
   Word<Mode> mode = Mode::time;
   std::string machine_class = {};
-  std::string printed = {};  // the program's name for this number, if it isn't in `benchmark`; not stored
+  std::string printed = {};  // the program's name for this number, if it isn't in `benchmark`
 
   bool operator==(const Series&) const = default;
 };
@@ -191,6 +193,32 @@ inline void set_aside(Launch& launch, Aside as, const std::string& why) {
   launch.failure = text_of(as) + ": " + why;
 }
 
+// The pairs that decided a verdict, in the order measured. If the new version does another amount of work, its values
+// are scaled to the old amount.
+struct PairValues {
+  std::vector<double> base = {}, head = {};  // the median of each launch
+  std::vector<double> differences = {};      // on the scale of the verdict's change
+
+  bool operator==(const PairValues&) const = default;
+};
+
+// The medians of a figure that a benchmark's pairs reported beside the judged one.
+struct OtherMetric {
+  Series series;
+  double base = 0, head = 0;
+
+  bool operator==(const OtherMetric&) const = default;
+};
+
+// The allocations of one operation in both versions.
+struct AllocationChange {
+  std::optional<double> base_calls = {}, head_calls = {};  // the JVM only counts bytes
+  double base_bytes = 0, head_bytes = 0;
+  std::string function = {};  // the function that allocates more, if known
+
+  bool operator==(const AllocationChange&) const = default;
+};
+
 // The verdict on one series. Changes are log ratios for times and bytes, else differences; positive is worse.
 struct Verdict {
   Series series;
@@ -201,19 +229,24 @@ struct Verdict {
   double tolerance = 0.05;
   std::optional<double> detectable;
   std::optional<bool> confirmed;
-  std::string note;                             // for people only: the other members have the same facts
+  Note note;
   Word<Pairing> pairing;                        // of the launches that it's based on
   std::optional<double> spread, layout_spread;  // standard deviation of the differences, and the part from layout
   Acceptance accepted;                          // of a confirmed slowdown
   Word<Unmeasured> unmeasured;
   std::optional<std::int64_t> fresh_pairs;          // measured to confirm a change
   std::vector<std::string> changed_functions = {};  // that the benchmark reaches, the likeliest cause first, if known
-  // Not stored:
-  bool runs_unchanged_code = false;  // so it wasn't measured; `unmeasured` has the other reasons, too
-  std::string source;                // file:line where head declares it, or ""
+  std::string source;                               // file:line where head declares it, or ""
   bool lacks_pairs = false;  // the new pairs agree with the first ones but are too few, or there was no time for any
   bool withholds = false;    // it's unsure, and the session has no verdict because of it
   std::string base_failure = {};  // how the old version failed, if it did: then the change isn't to blame
+  bool is_edited = false;         // The change edits the benchmark itself.
+  PairValues values = {};
+  std::vector<OtherMetric> other_metrics = {};
+  std::optional<Cause> cause = {};                   // only for the worst slowdowns
+  std::optional<AllocationChange> allocations = {};  // only if they clearly changed
+
+  bool operator==(const Verdict&) const = default;
 };
 
 inline bool runs_unchanged_code(const Verdict& verdict) { return verdict.unmeasured == Unmeasured::unchanged_code; }
@@ -245,6 +278,7 @@ struct Record {
   std::vector<Launch> launches;
   std::vector<Verdict> verdicts;
   std::vector<Finding> findings;
+  std::string outcome = "{}";  // a ComparisonOutcome as JSON; "" if the file is older than that
 };
 
 }  // namespace harness

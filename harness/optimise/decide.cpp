@@ -29,7 +29,7 @@ double highest_gain(const Verdict& v) {
   return v.verdict == VerdictKind::slower ? -infinite : infinite;  // slower: a size grew from 0
 }
 
-bool was_measured(const Verdict& v) { return v.pairs > 0 || v.runs_unchanged_code; }
+bool was_measured(const Verdict& v) { return v.pairs > 0 || runs_unchanged_code(v); }
 
 // Removes the prefix "head: ". Verdicts call the idea "head", which users would confuse with git's HEAD.
 std::string without_head_prefix(const std::string& failure) {
@@ -48,7 +48,7 @@ std::optional<double> relative_change(const std::optional<double>& change, const
 std::string failure_caused_by_idea(const Verdict& v) {
   if (v.verdict == VerdictKind::missing) return v.series.benchmark + " was removed";
   if (v.verdict != VerdictKind::failed || !v.base_failure.empty()) return "";
-  return v.series.benchmark + ": " + without_head_prefix(v.note);
+  return v.series.benchmark + ": " + without_head_prefix(v.note.text());
 }
 
 std::string failure_of_best_version(const Verdict& v) {
@@ -100,11 +100,12 @@ Decision decide(const std::vector<Verdict>& verdicts, double least) {
   }
   if (measured.empty()) {
     return {Answer::undecided, verdicts.empty() ? Verdict() : verdicts[0],
-            verdicts.empty() ? "there is no benchmark to compare"
-                             : "nothing was measured; " + verdicts[0].series.benchmark + ": " + verdicts[0].note};
+            verdicts.empty()
+                ? "there is no benchmark to compare"
+                : "nothing was measured; " + verdicts[0].series.benchmark + ": " + verdicts[0].note.text()};
   }
   if (!inconclusive.empty()) return {Answer::undecided, best_of(inconclusive), "still unclear"};
-  const bool is_same_code = std::ranges::all_of(measured, [](const Verdict& v) { return v.runs_unchanged_code; });
+  const bool is_same_code = std::ranges::all_of(measured, runs_unchanged_code);
   return {Answer::dropped, best_of(measured), is_same_code ? "the benchmarks run the same code as before" : ""};
 }
 

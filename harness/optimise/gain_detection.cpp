@@ -70,7 +70,8 @@ gate::Judgement judge(std::span<const double> differences, const GainTestSetting
   j.error = interval_error;
   j.spread = stats::robust_spread(differences);
   j.call = is_gain_too_small ? (j.lo > 0 ? Call::suspect : Call::same) : is_faster ? Call::faster : Call::unsure;
-  if (j.call == Call::unsure) j.note = "it's still unclear whether the gain is worth keeping";
+  if (j.call == Call::unsure)
+    j.note = {harness::Reason::needs_time, "it's still unclear whether the gain is worth keeping"};
   return j;
 }
 

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/compare/comparison_result.h"
 #include "harness/compare/times/stopping_rule.h"
 #include "harness/config/loop_rules.h"
+#include "harness/model/comparison_result.h"
 #include "harness/model/listener.h"
 #include "harness/optimise/gain_detection.h"
 #include "harness/optimise/loop_repository.h"

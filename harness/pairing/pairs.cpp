@@ -18,6 +18,7 @@
 #include "harness/pairing/time_left.h"
 #include "harness/pairing/unfair_clock.h"
 #include "harness/process/scripts/script_suite.h"
+#include "harness/stats/pair_values.h"
 #include "harness/stats/summary.h"
 
 namespace harness {
@@ -395,10 +396,7 @@ PairedValues primary_values(const PairedTask& task) {
     steps[0].push_back(base.step);
     steps[1].push_back(head.step);
     if (!task.task.judged_metric.empty()) values.series.better = base.series.better;
-    values.base.push_back(stats::median(base.values));
-    values.head.push_back(stats::median(head.values));
-    const bool ran_together = pair[0].pairing == Pairing::twin || pair[0].pairing == Pairing::lockstep;
-    values.compared.push_back(ran_together ? comparable(base, head) : std::array{comparable(base), comparable(head)});
+    stats::add_pair(base, head, pair[0].pairing, values);
   }
   account_for_printed_digits(steps, values);
   values.repeats = !values.base.empty() && task.task.seen == values.base[0];

@@ -3,11 +3,9 @@
 // done by a process that the launch starts.
 #pragma once
 
-#include <optional>
 #include <vector>
 
 #include "harness/pairing/pairs.h"
-#include "harness/text/allocation_text.h"
 #include "harness/text/cause_finding.h"
 #include "harness/versions/measurement_tools.h"
 #include "harness/versions/version_pair.h"
@@ -17,7 +15,6 @@ namespace harness {
 struct Slowdown {
   const Verdict* verdict;
   const PairedTask* measured;  // with at least one pair
-  std::optional<AllocationChange> allocations = {};
 };
 
 // Whether the verdict is a confirmed slowdown in time that nobody has accepted.

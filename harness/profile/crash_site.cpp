@@ -229,7 +229,9 @@ void locate_crashes(std::span<Verdict> verdicts, const ListedVersions& listed, c
         line = line_of_failed_listing(suite, version, launcher, seconds_until(launcher, end));
     }
     if (line.empty()) continue;
-    v.note = line + " in " + v.note;
+    for (Remark& remark : v.note.remarks) {
+      if (remark.reason == Reason::failed) remark.text = line + " in " + remark.text;
+    }
     if (is_head) v.source = line;
   }
 }

@@ -109,10 +109,9 @@ class Profiling {
     for (const auto& [function, lines] : samples_by_line_)
       result_.hottest_lines[function] =
           std::ranges::max_element(lines, {}, [](const auto& line) { return line.second; })->first;
-    if (request_.sides) find_cause(task, session.id());
-    report_limitations(task, session.id());
-    tools_.store.conclude(
-        session.id(), {.result = Result::none, .headline = profile_summary(result_, true)});  // for the report's page
+    if (request_.sides) find_cause(task);
+    report_limitations(task);
+    save_for_report(session.record());
     session.done();
     result_.session = session.record();
     return std::move(result_);
@@ -287,7 +286,7 @@ class Profiling {
   }
 
   // Reads the samples as a failing gate does, so that both blame the same line.
-  void find_cause(const Task& task, std::int64_t session) {
+  void find_cause(const Task& task) {
     constexpr double min_slowdown = 0.03;
     PairedTask measured{task};
     std::vector<double> changes;
@@ -310,16 +309,23 @@ class Profiling {
         with_commit_and_suspects(std::move(found), slowdown, sides_, sources_, tools_.launcher, cause_allowance_s(0));
     if (cause.missing != NoCause::none && cause.suspects.empty()) return;
     result_.cause = cause;
-    tools_.store.add(session, finding_of(cause));
   }
 
-  void report_limitations(const Task& task, std::int64_t session) {
+  void report_limitations(const Task& task) {
     const bool reports_batches = !result_.launches.back().batches.empty();
     if (samples_machine_code(task) && !reports_batches && !is_whole_program(task.base_arm->suite.kind))
       result_.findings.push_back(notices::whole_process(benchmark_));
     const double lost = double(lost_) / double(lost_ + result_.samples);
     if (lost > max_lost_sample_share) result_.findings.push_back(notices::lost_samples(benchmark_, 100 * lost));
-    for (const Finding& finding : result_.findings) tools_.store.add(session, finding);
+  }
+
+  void save_for_report(const Session& session) {
+    ComparisonResult stored(session);
+    stored.session.conclusion.headline = profile_summary(result_, true);
+    stored.findings = result_.findings;
+    stored.profiled_cause = result_.cause;
+    if (result_.cause) stored.findings.insert(stored.findings.begin(), finding_of(*result_.cause));
+    tools_.store.save(stored);
   }
 
   const ProfileRequest& request_;

@@ -34,7 +34,7 @@ std::optional<TimedFunctions> functions_that_run(const Slowdown& slowdown, const
 
 SuspectClues collect_clues(const Slowdown& slowdown, const Version& head, double limit_s) {
   SuspectClues clues;
-  if (const std::optional<AllocationChange>& change = slowdown.allocations) {
+  if (const std::optional<AllocationChange>& change = slowdown.verdict->allocations) {
     clues.allocates_more = change->head_bytes > change->base_bytes || change->head_calls > change->base_calls;
     clues.allocating_function = change->function;
   }

@@ -278,7 +278,7 @@ class AnchorMeasurement {
       mark.subject = verdict.series.benchmark;
       mark.facts = "{}";
       mark.urgency = Urgency::note;
-      if (verdict.series.primary && is_edited(verdict, result.findings)) tools_.store.add(points_[point].id, mark);
+      if (verdict.series.primary && verdict.is_edited) tools_.store.add(points_[point].id, mark);
     }
     return true;
   }

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/compare/comparison_result.h"
 #include "harness/git/commits.h"
+#include "harness/model/comparison_result.h"
 #include "harness/runs/summary.h"
 #include "harness/versions/measurement_tools.h"
 #include "harness/versions/request.h"

@@ -15,8 +15,8 @@ namespace page {
 void add_bisection(const ReportData& report, json& page) {
   using namespace harness;
   const std::optional<SearchRecord> search = search_record_in(report.store->findings(report.measured.session.id));
-  if (!search || report.verdicts.empty()) return;
-  const Verdict& ends = report.verdicts[0];
+  if (!search || report.result.verdicts.empty()) return;
+  const Verdict& ends = report.result.verdicts[0];
   const TriedCommit& suspect = search->last_suspect;
   const bool is_found = search->outcome == SearchRecord::Outcome::found;
   const std::string headline = search_headline(*search, ends);

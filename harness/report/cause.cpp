@@ -33,13 +33,11 @@ json cause_json(const Cause& cause, const ReportData& report) {
           {"calls", nullptr}};
 }
 
-json cause_json(const Verdict& verdict, const RowValues& times, std::span<const Finding> findings,
-                const ReportData& report) {
-  const std::optional<Cause> cause = cause_for(verdict, findings);
+json cause_json(const Verdict& verdict, const RowValues& times, const ReportData& report) {
+  const std::optional<Cause>& cause = verdict.cause;
   if (!cause) return nullptr;
   json facts = cause_json(*cause, report);
-  if (const auto allocations = allocation_change_of(verdict, findings))
-    facts["allocations"] = visible(allocation_text(*allocations, true));
+  if (verdict.allocations) facts["allocations"] = visible(allocation_text(*verdict.allocations, true));
   facts["calls"] = extra_time_graph(*cause, times);
   return facts;
 }

@@ -3,15 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <cmath>
-#include <map>
 #include <optional>
 
-#include "harness/compare/edited_benchmarks.h"
 #include "harness/compare/times/control_session.h"
-#include "harness/compare/times/sampling.h"
-#include "harness/gate/contrast.h"
 #include "harness/model/figure.h"
 #include "harness/model/shown_series.h"
 #include "harness/model/uncompared.h"
@@ -21,7 +16,6 @@
 #include "harness/report/report_data.h"
 #include "harness/screens/next_steps.h"
 #include "harness/stats/contrast.h"
-#include "harness/stats/summary.h"
 #include "harness/text/command_line.h"
 #include "harness/text/effect_text.h"
 #include "harness/text/metric_direction.h"
@@ -37,112 +31,12 @@ namespace {
 
 using namespace harness;
 
-// Finds the pairs of launches behind a verdict: those of the comparison itself, or those that confirmed a change.
-
-class StoredPairs {
- public:
-  explicit StoredPairs(const ReportData& report);
-
-  // Returns a benchmark's pairs in the order measured, or nothing if none were stored, as with instruction counts.
-  std::optional<gate::Contrast> of(const harness::Verdict& verdict) const;
-  // Returns the other metrics of the same launches, each as [name, before, after, change].
-  json metrics(const harness::Verdict& verdict) const;
-
- private:
-  using Rounds = std::map<std::int64_t, std::array<const harness::Launch*, 2>>;  // base and head
-  using ByArm = std::map<std::string, Rounds>;
-  const Rounds* rounds_of(const harness::Verdict& verdict) const;
-
-  std::vector<harness::Launch> confirmation_launches_;
-  ByArm initial_pairs_, confirmation_pairs_;
-};
-
-std::string pair_lookup_key(const std::string& benchmark, const std::string& impl, const std::string& lane) {
-  return benchmark + "\n" + impl + "\n" + lane;
-}
-
-const Sample* primary_of(const Launch& launch) {
-  const auto found = std::find_if(launch.samples.begin(), launch.samples.end(),
-                                  [](const Sample& s) { return s.series.primary && !s.values.empty(); });
-  return found == launch.samples.end() ? nullptr : &*found;
-}
-
-// Groups the launches of both versions by benchmark and round. Rounds that lack one version are dropped.
-auto complete_rounds_of(const std::vector<Launch>& launches) {
-  std::map<std::string, std::map<std::int64_t, std::array<const Launch*, 2>>> found;
-  for (const Launch& l : launches) {
-    if (l.side == Side::solo || l.mode != Mode::time || !l.failure.empty() || set_aside(l)) continue;
-    const Sample* const sample = primary_of(l);
-    if (sample == nullptr) continue;
-    found[pair_lookup_key(sample->series.benchmark, l.impl, l.lane)][l.round][l.side == Side::head] = &l;
-  }
-  for (auto& [arm, rounds] : found) {
-    std::erase_if(rounds, [](const auto& round) { return round.second[0] == nullptr || round.second[1] == nullptr; });
-  }
-  return found;
-}
-
-StoredPairs::StoredPairs(const ReportData& report) {
-  for (const Session& s : report.sessions) {
-    if (s.parent != report.measured.session.id || s.kind != SessionKind::confirm) continue;
-    for (Launch& l : report.store->launches(s.id)) confirmation_launches_.push_back(std::move(l));
-  }
-  initial_pairs_ = complete_rounds_of(report.measured.launches);
-  confirmation_pairs_ = complete_rounds_of(confirmation_launches_);
-}
-
-const StoredPairs::Rounds* StoredPairs::rounds_of(const Verdict& v) const {
-  const ByArm& source =
-      v.confirmed.has_value() && (*v.confirmed || v.verdict == VerdictKind::same) && !confirmation_pairs_.empty()
-          ? confirmation_pairs_
-          : initial_pairs_;
-  const auto found = source.find(pair_lookup_key(v.series.benchmark, v.series.impl, v.series.lane));
-  return found == source.end() || found->second.empty() ? nullptr : &found->second;
-}
-
-std::optional<gate::Contrast> StoredPairs::of(const Verdict& v) const {
-  const Rounds* const rounds = v.series.primary && v.series.mode == Mode::time ? rounds_of(v) : nullptr;
-  if (rounds == nullptr) return std::nullopt;
-  PairedTask task;
-  for (const auto& [number, pair] : *rounds) task.pairs.push_back({*pair[0], *pair[1]});
-  const gate::Contrast scaled = contrast_of(task);
-  task.task.has_equal_files = true;
-  const gate::Contrast measured = contrast_of(task);
-  // The verdict's median shows whether its times were scaled to the old amount of work.
-  const auto distance = [&](const gate::Contrast& c) {
-    return c.head.empty() ? 0 : std::abs(stats::median(c.head) - v.head_median.value_or(0));
-  };
-  return v.head_median && distance(measured) < distance(scaled) ? measured : scaled;
-}
-
-json StoredPairs::metrics(const Verdict& v) const {
-  constexpr std::size_t max_metrics = 30;
+// Returns the other metrics of a verdict's pairs, each as [name, before, after, change].
+json other_metrics_json(const Verdict& v) {
   json out = json::array();
-  const Rounds* const rounds = rounds_of(v);
-  if (rounds == nullptr) return out;
-  // If both versions shared a core, elapsed time is mostly the other version's, and doesn't indicate a change.
-  const bool shared_a_core = rounds->begin()->second[0]->pairing == Pairing::twin;
-  std::map<std::string, std::pair<Series, std::array<std::vector<double>, 2>>> found;
-  for (const auto& [number, pair] : *rounds) {
-    for (std::size_t side = 0; side < 2; ++side) {
-      for (const Sample& sample : pair[side]->samples) {
-        const Series& s = sample.series;
-        if (s.primary || sample.values.empty() ||
-            (shared_a_core && s.kind == MetricKind::time && s.clock == wall_clock))
-          continue;
-        auto& [series, values] = found[name_with_metric(s)];
-        series = s;
-        values[side].push_back(stats::median(sample.values));
-      }
-    }
-  }
-  for (const auto& [name, entry] : found) {
-    const auto& [s, values] = entry;
-    if (values[0].empty() || values[1].empty() || out.size() == max_metrics) continue;
-    const double base = stats::median(values[0]), head = stats::median(values[1]);
+  for (const auto& [s, base, head] : v.other_metrics) {
     const Series series = with_direction(s);
-    const double change =
-        base == head ? 0 : stats::difference(base, head, stats::scale_of(series.kind), series.better == Better::more);
+    const double change = stats::difference(base, head, stats::scale_of(series.kind), series.better == Better::more);
     const RowValues shown = row_values(base, head, change, series, true);
     out.push_back({visible(s.metric == "time" ? s.clock + " time" : shown_metric(s)), shown.base.text(),
                    shown.head.text(), std::isfinite(change) ? change_text(change, series, base) : ""});
@@ -195,9 +89,9 @@ json result_of(const Verdict& v, const ReportData& report) {
               {"interval", range_text(v)},
               {"before", values.base.text()},
               {"after", values.head.text()},
-              {"count", v.pairs},
-              {"note", visible(v.note)},
-              {"remark", visible(row_remark(v, is_edited(v, report.findings)))},
+              {"count", v.values.base.empty() ? v.pairs : std::ssize(v.values.base)},
+              {"note", visible(v.note.text())},
+              {"remark", visible(row_remark(v).text())},
               {"unit", is_percent             ? " %"
                        : v.series.unit == "1" ? ""
                                               : " " + visible(v.series.unit)},
@@ -213,27 +107,21 @@ json result_of(const Verdict& v, const ReportData& report) {
   return out;
 }
 
-void add_pairs(const Verdict& v, const StoredPairs& pairs, json& out) {
-  const auto contrast = pairs.of(v);
-  if (!contrast) return;
-  const double base = v.base_median.value_or(stats::median(contrast->base));
-  for (std::size_t i = 0; i < contrast->base.size(); ++i) {
-    const auto [first, second] =
-        contrast->compared.empty() ? std::array{contrast->base[i], contrast->head[i]} : contrast->compared[i];
-    const double change =
-        stats::difference(first, second, stats::scale_of(v.series.kind), v.series.better == Better::more);
-    const double displayed_change = chart_value(change, v.series, base);
+void add_pairs(const Verdict& v, json& out) {
+  const auto& [base, head, differences] = v.values;
+  if (!v.series.primary || v.series.mode != Mode::time || differences.empty() || !v.base_median) return;
+  for (const double difference : differences) {
+    const double displayed_change = chart_value(difference, v.series, *v.base_median);
     if (std::isfinite(displayed_change))
       out["pairs"].push_back(rounded(displayed_change));  // a rise from 0 has no percentage
   }
-  if (v.confirmed.value_or(false)) out["count"] = contrast->base.size();
-  std::vector<double> all_values = contrast->base;
-  all_values.insert(all_values.end(), contrast->head.begin(), contrast->head.end());
+  std::vector<double> all_values = base;
+  all_values.insert(all_values.end(), head.begin(), head.end());
   const FixedPoint encoder(all_values, shown_unit(v.series));
-  json launches = {{"before", encoder.all(contrast->base)}, {"after", encoder.all(contrast->head)}};
+  json launches = {{"before", encoder.all(base)}, {"after", encoder.all(head)}};
   encoder.describe(launches);
   out["launches"] = std::move(launches);
-  out["metrics"] = pairs.metrics(v);
+  out["metrics"] = other_metrics_json(v);
 }
 
 json side_of(const std::optional<Build>& build, const ReportData& report) {
@@ -272,16 +160,6 @@ json steps_of(const ComparisonResult& compared, const std::vector<Verdict>& verd
   return out;
 }
 
-ComparisonResult comparison_result_of(const Session& session, std::vector<Verdict> verdicts) {
-  return {.session = session,
-          .base = session.base.value_or(Build{}),
-          .head = session.head.value_or(Build{}),
-          .verdicts = std::move(verdicts),
-          .findings = {},
-          .doubts = {},
-          .exits = {}};
-}
-
 // Returns the command that repeats the measurement, or "" unless both versions can be built again.
 std::string rerun_command(const Session& session, const Verdict& v) {
   if (!session.base || !session.head || session.base->commit.empty() || session.head->commit.empty()) return "";
@@ -294,36 +172,32 @@ std::string rerun_command(const Session& session, const Verdict& v) {
 
 void add_comparison(const ReportData& report, json& page) {
   const Session& session = report.measured.session;
-  const StoredPairs pairs(report);
-  ComparisonResult compared = comparison_result_of(session, report.verdicts);
-  compared.findings = report.findings;
+  const ComparisonResult& compared = report.result;
   json results = json::array();
-  for (const Verdict& v : report.verdicts) {
+  for (const Verdict& v : compared.verdicts) {
     if (is_control(v.series.benchmark)) continue;
     json result = result_of(v, report);
-    add_pairs(v, pairs, result);
-    result["cause"] = cause_json(v, row_values(v, ""), report.findings, report);
+    add_pairs(v, result);
+    result["cause"] = cause_json(v, row_values(v, ""), report);
     if (shown_as(v) == Shown::slower && session.base && session.head) result["steps"] = steps_of(compared, {v});
     if (const std::string command = rerun_command(session, v); !command.empty())
       result["steps"].push_back(pair("Measure it again", command));
     results.push_back(std::move(result));
   }
-  for (const Session& s : report.sessions) {
-    if (s.parent != session.id || s.kind != SessionKind::gate) continue;
-    compared.since_release.push_back(comparison_result_of(s, report.store->verdicts(s.id)));
-    for (const Verdict& v : compared.since_release.back().verdicts) {
+  for (const ComparisonResult& since : compared.since_release) {
+    for (const Verdict& v : worst_first(since.verdicts)) {
       if (shown_as(v) != Shown::slower) continue;  // the others add nothing to the comparison with base
       json result = result_of(v, report);
       result["about"] = result["about"].get<std::string>() + (result["about"] == "" ? "" : ", ") + "since " +
-                        visible(s.base ? s.base->label : "the last release");
+                        visible(since.base.label);
       results.insert(std::find_if(results.begin(), results.end(), [](const json& r) { return r["tone"] != worse; }),
                      std::move(result));
     }
   }
   page["results"] = std::move(results);
-  page["chance"] = interval_title(report.verdicts);
+  page["chance"] = interval_title(compared.verdicts);
   page["sides"] = sides_of(session.base, session.head, report);
-  if (session.base && session.head) page["steps"] = steps_of(compared, report.verdicts);
+  if (session.base && session.head) page["steps"] = steps_of(compared, compared.verdicts);
 }
 
 std::vector<Verdict> add_runs(const ComparedRuns& c, const ReportData& report, json& page) {

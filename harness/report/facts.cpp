@@ -117,14 +117,14 @@ void add_comparison_headline(const ReportData& report, json& page) {
     page["kicker"].insert(page["kicker"].begin(), visible(project.filename().string()));
   const bool is_finished = s.state == SessionState::done;
   const std::string headline = !c.headline.empty() ? visible(c.headline)
-                               : is_finished       ? summary(report.verdicts)
+                               : is_finished       ? summary(report.result.verdicts)
                                                    : "No verdict: this session did not finish";
   // A terminal's backticks would look odd in a heading.
-  const bool names_commands = command_pair_headline(report.verdicts, s) == c.headline;
-  append_headline(page, names_commands ? command_pair_headline(report.verdicts, s, '"').value_or("") : headline,
-                  tone_of(c.result, report.verdicts));
+  const bool names_commands = command_pair_headline(report.result.verdicts, s) == c.headline;
+  append_headline(page, names_commands ? command_pair_headline(report.result.verdicts, s, '"').value_or("") : headline,
+                  tone_of(c.result, report.result.verdicts));
   add_supporting_sentence(page, unfinished_session_text(s));
-  add_supporting_sentence(page, c.grounds.empty() ? grounds(report.verdicts) : visible(c.grounds));
+  add_supporting_sentence(page, c.grounds.empty() ? grounds(report.result.verdicts) : visible(c.grounds));
 }
 
 // If the project has targets, begins the headline with how many of them are met, and returns true.
@@ -203,7 +203,7 @@ json index_entry_of(const ReportData& report) {
   const Session& s = report.measured.session;
   json counts = json::object();
   std::set<std::string> names;
-  for (const Verdict& v : report.verdicts) counts[shown_as(v).text()] = counts.value(shown_as(v).text(), 0) + 1;
+  for (const Verdict& v : report.result.verdicts) counts[shown_as(v).text()] = counts.value(shown_as(v).text(), 0) + 1;
   for (const Launch& l : report.measured.launches) {
     for (const Sample& sample : l.samples) {
       if (!is_control(sample.series.benchmark)) names.insert(sample.series.benchmark);
@@ -278,7 +278,8 @@ json facts_so_far(Store& store, const Session& session, const std::vector<Verdic
   ReportData report{.store = &store,
                     .sessions = store.sessions(),
                     .measured = {session, store.launches(session.id)},
-                    .verdicts = interim};
+                    .result = ComparisonResult(session)};
+  report.result.verdicts = interim;
   report.find_platforms();
   json page = common_facts(report.is_comparison() ? "comparison" : "run", {.is_served = true});
   page["kicker"] = {visible(compared_versions_text(session)), trend::day_text(session.started_ns)};

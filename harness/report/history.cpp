@@ -301,7 +301,7 @@ json cause_of_step(const CurrentChange& current, const ReportData& report) {
   if (step == nullptr) return nullptr;
   for (const Verdict& verdict : report.store->verdicts(step->session)) {
     if (has_anchored_ratio(verdict.series) && ratio_key(verdict.series) == ratio_key(current.history->stored.series))
-      return cause_json(verdict, shown_levels(current), step->findings, report);
+      return cause_json(verdict, shown_levels(current), report);
   }
   return nullptr;
 }

@@ -137,9 +137,10 @@ void add_method(const ReportData& report, json& page) {
   };
   add(measurement_scope_text(report));
   if (!report.is_comparison()) add(median_precision_text(report));
-  std::size_t repeated = 0, extra_runs = 0;
+  std::size_t repeated = 0, replaced = 0, extra_runs = 0;
   for (const Launch& l : report.measured.launches) {
     repeated += l.aside == Aside::repeated;
+    replaced += l.aside == Aside::replaced;
     extra_runs += l.aside == Aside::apart && l.side != Side::solo;  // in `run`, `apart` only marks halves of ratios
     if (set_aside(l) || (l.failure.empty() && l.exit == 0)) continue;
     const std::string why = !l.failure.empty() ? l.failure
@@ -153,10 +154,12 @@ void add_method(const ReportData& report, json& page) {
     add(fmt::format("{} because something disturbed {}.",
                     number_of(repeated, "run") + (repeated == 1 ? " was repeated" : " were repeated"),
                     repeated == 1 ? "it" : "them"));
+  if (replaced > 0)
+    add(fmt::format("Long runs disagreed with {}, and replaced them.", number_of(replaced, "short run")));
   if (extra_runs > 0) add(number_of(extra_runs, "extra run") + " looked for rare costs or effects of code layout.");
   page["method"] = std::move(method);
   if (!failures.empty()) page["failures"] = std::move(failures);
-  for (const Finding& f : report.findings)
+  for (const Finding& f : report.result.findings)
     page["notes"].push_back({{"code", visible(f.code)},
                              {"subject", visible(f.subject)},
                              {"text", visible(f.text)},

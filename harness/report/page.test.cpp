@@ -323,12 +323,6 @@ TEST_F(Page, ShowsThePairsOfAComparison) {
       .benchmark = name_, .metric = "allocs_per_iter", .unit = "1", .better = Better::more, .kind = MetricKind::count};
   allocations.primary = allocations.judged = false;
   allocations.machine_class = "a machine";
-  for (int i = 0; i < 8; ++i) {
-    std::vector<Launch> pair = {launch(i, Side::base, 5e-6, "a machine"), launch(i, Side::head, 5.5e-6, "a machine")};
-    pair[0].samples.push_back({allocations, 1, {10}});
-    pair[1].samples.push_back({allocations, 1, {30}});
-    store_->add(id, pair);
-  }
   Verdict v;
   v.series = Series{.benchmark = name_, .machine_class = "a machine"};
   v.verdict = VerdictKind::slower;
@@ -338,7 +332,9 @@ TEST_F(Page, ShowsThePairsOfAComparison) {
   v.change = v.lo = v.hi = std::log(1.1);
   v.error = 0.004;
   v.changed_functions = {"parse"};
-  v.note = "changed function: parse";
+  v.values = {std::vector(8, 5e-6), std::vector(8, 5.5e-6), std::vector(8, std::log(1.1))};
+  v.other_metrics = {{allocations, 10, 30}};
+  v.note = {harness::Reason::unknown, "changed function: parse"};
   store_->add(id, v);
   store_->end(id, SessionState::done);
   const json page = facts(*store_, {});

@@ -109,9 +109,7 @@ void add_profiles(const ReportData& report, json& page) {
                           : all.change().estimate > 0 ? "extra time"
                                                       : "saved time"},
                 {"calls", profile_graph(profile_table(launches, call_time, 0), shows_change)}});
-  for (const Finding& finding : report.findings) {
-    if (const std::optional<Cause> cause = cause_in(finding)) entry["cause"] = cause_json(*cause, report);
-  }
+  if (report.result.profiled_cause) entry["cause"] = cause_json(*report.result.profiled_cause, report);
   page["profiles"].push_back(std::move(entry));
 }
 

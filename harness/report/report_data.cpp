@@ -41,14 +41,6 @@ std::optional<Session> default_session(const std::vector<Session>& all, const Br
   return runs.empty() ? newest : session_by_name(runs, "");
 }
 
-// Uses the same order as the terminal output.
-void sort_worst_first(std::vector<Verdict>& verdicts) {
-  std::stable_sort(verdicts.begin(), verdicts.end(), [](const Verdict& a, const Verdict& b) {
-    const auto rank = [](const Verdict& v) { return std::tuple(Shown(shown_as(v)), -v.change.value_or(0)); };
-    return rank(a) != rank(b) ? rank(a) < rank(b) : a.series.benchmark < b.series.benchmark;
-  });
-}
-
 }  // namespace
 
 bool ReportData::is_comparison() const {
@@ -105,10 +97,9 @@ std::optional<ReportData> load_report_data(Store& store, const ReportOptions& op
   }
   const Session& session = report.measured.session;
   if (!options.baseline.empty()) report.baseline = load(session_named(report.sessions, options.baseline));
-  report.verdicts = store.verdicts(session.id);
-  sort_worst_first(report.verdicts);
-  report.findings = store.findings(session.id);
-  std::erase_if(report.findings, [&](const Finding& f) {
+  report.result = store.load(session);
+  report.result.verdicts = worst_first(std::move(report.result.verdicts));
+  std::erase_if(report.result.findings, [&](const Finding& f) {
     return f.code == search_record_code || is_about_installed_program(f, session);
   });
   if (is_run(session)) report.run = report.measured;

@@ -56,8 +56,7 @@ struct ReportData {
   std::int64_t now_ns = 0;  // ages are relative to this time
   std::vector<harness::Session> sessions = {};
   SessionData measured = {};
-  std::vector<harness::Verdict> verdicts = {};  // worst first
-  std::vector<harness::Finding> findings = {};
+  harness::ComparisonResult result = {};     // with the verdicts worst first
   std::optional<SessionData> run = {};       // this session, if it has absolute values
   std::optional<SessionData> baseline = {};  // set if the options name one
   std::shared_ptr<harness::BranchHistory> history = {};

@@ -175,10 +175,10 @@ std::vector<MeasuredPoint> one_for_each_commit(const std::vector<MeasuredPoint>&
   return commits;
 }
 
-ConfirmedStep confirmed_step(std::size_t position, double change, const Ratio& step, const std::string& benchmark) {
+ConfirmedStep confirmed_step(std::size_t position, double change, const Ratio& step, const Series& series) {
   ConfirmedStep confirmed{position, change, step.comparison->session};
-  for (const Finding& finding : step.comparison->findings) {
-    if (finding.subject == benchmark) confirmed.findings.push_back(finding);
+  for (const Cause& cause : step.comparison->causes) {
+    if (series.primary && cause.benchmark == series.benchmark && cause.lane == series.lane) confirmed.cause = cause;
   }
   return confirmed;
 }
@@ -226,7 +226,7 @@ std::vector<SeriesHistory> join_benchmark(std::vector<SeriesHistory> histories, 
     if (const Ratio& step = levels.step_of(found->second);
         step.value != nullptr && step.value->is_confirmed && !line.values.empty() && value != line.values.back()) {
       facts->steps.push_back(
-          confirmed_step(line.points.size(), std::log(value / line.values.back()), step, line.stored.series.benchmark));
+          confirmed_step(line.points.size(), std::log(value / line.values.back()), step, line.stored.series));
     }
     line.values.push_back(value);
     line.points.push_back(*point);

@@ -27,7 +27,7 @@ struct ConfirmedStep {
   std::size_t position = 0;
   double change = 0;  // the log ratio of the two levels
   std::int64_t session = 0;
-  std::vector<Finding> findings = {};  // those about this benchmark, such as the cause
+  std::optional<Cause> cause = {};
 };
 
 struct AnchoredLine {

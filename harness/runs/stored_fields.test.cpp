@@ -6,6 +6,7 @@
 #include "harness/formats/format.h"
 #include "harness/store/bulk.h"
 #include "harness/store/connection.h"
+#include "harness/store/field_json.h"
 #include "harness/store/maintenance.h"
 #include "harness/support/temporary.h"
 
@@ -24,7 +25,20 @@ class FieldChanger {
   }
 
  private:
-  void change(auto& number) { number = count_; }
+  template <class Value>
+  void change(Value& value) {
+    if constexpr (HasFields<Value>) {
+      fields(value, *this);
+    } else {
+      value = Value(count_);
+    }
+  }
+  template <class Value>
+  void change(std::vector<Value>& values) {
+    values.clear();
+    change(values.emplace_back());
+  }
+  void change(Note& note) { note = {Reason::unknown, "The remarks replace this."}; }
   void change(bool& value) { value = !value; }
   void change(std::string& text) { text = "text " + std::to_string(count_); }
   void change(std::vector<std::string>& names) { names = {"a", "b " + std::to_string(count_)}; }
@@ -54,16 +68,20 @@ Record record_without_defaults() {
   sample.iterations = 7, sample.values = {1.5, 2};
   Verdict& v = r.verdicts.emplace_back();
   fields(v, change), fields(v.accepted, change);
+  const std::string printed = v.series.printed;
   v.series = sample.series;
+  v.series.printed = printed;
+  ComparisonOutcome outcome;
+  fields(outcome, change);
+  r.outcome = json_column(outcome);
   fields(r.findings.emplace_back(), change);
   return r;
 }
 
 std::string dump_fields(const auto& object) {
   std::string all;
-  fields(object, [&](FieldName name, const auto& value) {
-    all += name.column + (": " + testing::PrintToString(value)) + "\n";
-  });
+  fields(object,
+         [&](FieldName name, const auto& value) { all += name.column + (": " + fields_to_json(value).dump()) + "\n"; });
   return all;
 }
 
@@ -75,7 +93,7 @@ std::string dump_fields(const Record& r) {
   return dump_fields(s) + dump_fields(s.conclusion) + dump_fields(s.machine) + dump_fields(s.base.value()) +
          dump_fields(s.head.value()) + dump_fields(l) + l.impl + l.lane + dump_fields(sample.series) +
          testing::PrintToString(sample.values) + std::to_string(sample.iterations) + dump_fields(v) +
-         dump_fields(v.accepted) + dump_fields(v.series) + dump_fields(r.findings.at(0));
+         dump_fields(v.accepted) + dump_fields(v.series) + dump_fields(r.findings.at(0)) + r.outcome;
 }
 
 class StoredFields : public testing::Test {
@@ -83,7 +101,12 @@ class StoredFields : public testing::Test {
   static Record read(const std::string& path) {
     const auto store = open_sqlite(path, Access::read);
     const Session s = store->sessions().at(0);
-    return {s, "", store->launches(s.id), store->verdicts(s.id), store->findings(s.id)};
+    return {s,
+            "",
+            store->launches(s.id),
+            store->verdicts(s.id),
+            store->findings(s.id),
+            json_column<ComparisonOutcome>(store->load(s))};
   }
   const TemporaryFolder folder_;
   const std::string path_ = folder_.path + "/x.db";
@@ -95,7 +118,8 @@ TEST_F(StoredFields, CoverAllColumns) {
   for (const auto& [table, listed] : std::vector<std::pair<std::string, std::string>>{
            {"machine", "id, " + columns<Machine>()},
            {"build", "id, subject, author, " + columns<Build>()},
-           {"session", "id, parent, machine, base, head, " + columns<Session>() + ", " + columns<Conclusion>()},
+           {"session",
+            "id, parent, machine, base, head, outcome, " + columns<Session>() + ", " + columns<Conclusion>()},
            {"series", "id, " + columns<Series>()},
            {"launch", "id, session, arm, " + columns<Launch>()},
            {"verdict", "id, session, series, " + columns<Verdict>() + ", " + columns<Acceptance>()},
@@ -114,9 +138,13 @@ TEST_F(StoredFields, SurviveRecordingASession) {
   EXPECT_EQ(store->sessions().at(0).state, SessionState::running);
   EXPECT_FALSE(store->sessions().at(0).ended_ns);
   store->add(id, record_.launches);
-  store->add(id, record_.verdicts);
-  store->add(id, record_.findings);
-  store->conclude(id, record_.session.conclusion);
+  ComparisonResult result(record_.session);
+  result.session.id = id;
+  result.verdicts = record_.verdicts;
+  result.findings = record_.findings;
+  read_json_column<ComparisonOutcome>(record_.outcome, result);
+  store->save(result);
+  store->save(result);  // A resumed gate saves its result again.
   store->end(id, record_.session.state);
   Record loaded = read(path_);
   loaded.session.ended_ns = record_.session.ended_ns;

@@ -85,8 +85,7 @@ class GoldenScreen : public ::testing::Test {
     result.doubts = gate::advice_for_unsure(result.verdicts, gate::withholding(result.verdicts, false), true);
     result.findings.insert(result.findings.end(), result.doubts.begin(), result.doubts.end());
     result.exits = {exit};
-    result.session.conclusion = conclusion_of(result);
-    return result;
+    return with_conclusion(result);
   }
 
   // Returns eight processes of each side, with a profile in which only `lex` differs.
@@ -127,14 +126,14 @@ TEST_F(GoldenScreen, FailingGate) {
   for (int i = 0; i < 6; ++i) verdicts.push_back(measured_row("BM_Write/" + std::to_string(i), VerdictKind::same, 1));
   ComparisonResult result = gate_with(Exit::regression, verdicts);
   for (const char* benchmark : {"BM_Parse", "BM_Lex"}) {
-    result.findings.push_back(finding_of(Cause{.benchmark = benchmark,
-                                               .lane = "native",
-                                               .function = "lex",
-                                               .file = "lex.cpp",
-                                               .share = 0.9,
-                                               .line = 14,
-                                               .line_text = "tokens.push_back(token);",
-                                               .commit = CauseCommit{std::string(40, 'c'), "Copy tokens", 2, 3}}));
+    set_cause(result.verdicts, Cause{.benchmark = benchmark,
+                                     .lane = "native",
+                                     .function = "lex",
+                                     .file = "lex.cpp",
+                                     .share = 0.9,
+                                     .line = 14,
+                                     .line_text = "tokens.push_back(token);",
+                                     .commit = CauseCommit{std::string(40, 'c'), "Copy tokens", 2, 3}});
   }
   expect_screen("gate_fail", [&] { return as_text(result); });
   expect_screen("comment", [&] { return markdown(as_page(result), 60000); });

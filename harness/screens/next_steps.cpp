@@ -10,7 +10,6 @@
 #include "harness/model/uncompared.h"
 #include "harness/runs/session_details.h"
 #include "harness/screens/acceptance_advice.h"
-#include "harness/text/cause_finding.h"
 #include "harness/text/command_line.h"
 #include "harness/text/metric_direction.h"
 
@@ -43,7 +42,7 @@ void add_search_steps(const ComparisonResult& compared, const Verdict& worst, st
     from = short_commit(fork_point_of(*request, base.commit));
     to = short_commit(request->head);
   }
-  const Cause cause = cause_for(worst, compared.findings).value_or(Cause());
+  const Cause cause = worst.cause.value_or(Cause());
   if (is_native_platform(worst.series.lane) && worst.series.primary && worst.series.mode != Mode::insn &&
       cause.function.empty()) {
     std::vector<std::string> options = {"--base", from};

@@ -38,7 +38,7 @@ Verdict failed_gate(const std::string& why) {
   gate.series.benchmark = "gate";
   gate.series.lane = "swarmperf";
   gate.verdict = VerdictKind::failed;
-  gate.note = why;
+  gate.note = {Reason::failed, why};
   gate.source = "bench.toml:1";  // code scanning hides results without a location
   return gate;
 }
@@ -91,11 +91,10 @@ void ScreenFiles::prepare() const {
   write_for_option("--summary", files.summary, "", append_to_file);
 }
 
-void ScreenFiles::put_verdicts(std::vector<Verdict> verdicts, const std::vector<Finding>& findings) const {
+void ScreenFiles::put_verdicts(std::vector<Verdict> verdicts) const {
   Record record;
   record.verdicts = std::move(verdicts);
   if (!junit.empty()) write_for_option("--junit", junit, export_format("junit").write({record}));
-  record.findings = findings;  // The findings include the causes of slowdowns.
   if (!sarif.empty()) write_for_option("--sarif", sarif, export_format("sarif").write({record}));
 }
 
@@ -106,7 +105,7 @@ void ScreenFiles::write(const ComparisonResult& result) const {
   write_for_option("--annotations", annotations, harness::annotations(page));
   std::vector<Verdict> verdicts = page.verdicts;
   for (Verdict& v : other_gate_failures(result)) verdicts.push_back(std::move(v));
-  put_verdicts(std::move(verdicts), result.findings);
+  put_verdicts(std::move(verdicts));
   write_for_option("--summary", summary, harness::markdown(page, summary_limit_bytes), append_to_file);
 }
 

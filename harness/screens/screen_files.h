@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/compare/comparison_result.h"
+#include "harness/model/comparison_result.h"
 #include "harness/support/error.h"
 
 namespace screens {
@@ -20,7 +20,7 @@ struct ScreenFiles {
   void write(const harness::Error& error) const;
 
  private:
-  void put_verdicts(std::vector<harness::Verdict> verdicts, const std::vector<harness::Finding>& findings = {}) const;
+  void put_verdicts(std::vector<harness::Verdict> verdicts) const;
 };
 
 }  // namespace screens

@@ -46,7 +46,6 @@ void drop_needless_findings(const ComparisonResult& result, std::vector<Finding>
     if (f.code == notices::undecided_gate.code) return is_decided;
     if (f.code == notices::noise_does_not_block.code) return answer_has_noise_bound(result);
     if (f.code == notices::self_check_unfinished.code) return is_stopped || ++unfinished_checks > 1;
-    if (is_about_installed_program(f, result.session)) return true;
     return exit != Exit::no_verdict && is_background_note(f);
   });
 }
@@ -87,21 +86,21 @@ struct SharedCause {
   std::string line() const { return title() + " " + visible(cause_text(cause)) + "\n"; }
 };
 
-// Moves the causes that name a function or suspects out of `findings`.
-std::vector<SharedCause> take_causes(std::vector<Finding>& findings) {
+// Returns the causes that name a function or suspects. The others stay in `findings`, as one line each.
+std::vector<SharedCause> take_causes(const ComparisonResult& result, std::vector<Finding>& findings, bool explains) {
+  std::erase_if(findings, is_cause_finding);
   std::vector<SharedCause> causes;
-  std::vector<Finding> others;
-  for (Finding& finding : findings) {
-    const SharedCause found{cause_in(finding).value_or(Cause())};
-    if (found.cause.function.empty() && found.cause.suspects.empty()) {
-      others.push_back(std::move(finding));
+  for (const Cause& cause : causes_of(result.verdicts)) {
+    if (!explains && is_about_installed_program(finding_of(cause), result.session)) continue;
+    const SharedCause found{cause};
+    if (cause.function.empty() && cause.suspects.empty()) {
+      findings.push_back(finding_of(cause));
     } else if (const auto same = std::ranges::find(causes, found.key(), &SharedCause::key); same != causes.end()) {
       ++same->others;
     } else {
       causes.push_back(found);
     }
   }
-  findings = std::move(others);
   for (SharedCause& each : causes) {
     each.names_platform = std::ranges::any_of(causes, [&](const SharedCause& other) {
       return other.cause.benchmark == each.cause.benchmark && other.cause.lane != each.cause.lane;
@@ -121,7 +120,7 @@ std::size_t count_lines(const std::string& text) {
 VerdictNotes verdict_notes(const ComparisonResult& result, std::vector<Finding> findings, std::size_t max_lines,
                            bool explains) {
   if (!explains) drop_needless_findings(result, findings);
-  const std::vector<SharedCause> causes = take_causes(findings);
+  const std::vector<SharedCause> causes = take_causes(result, findings, explains);
   const auto is_note = [](const Finding& f) { return f.urgency == Urgency::note; };
   std::size_t lines = findings.size() - std::size_t(std::ranges::count_if(findings, is_note));
   VerdictNotes notes;

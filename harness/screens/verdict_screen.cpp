@@ -14,7 +14,6 @@
 #include <utility>
 
 #include "harness/compare/conclusion.h"
-#include "harness/compare/edited_benchmarks.h"
 #include "harness/gate/decide.h"
 #include "harness/gate/unsure.h"
 #include "harness/git/pull_request.h"
@@ -58,15 +57,6 @@ std::string side_text(const char* side, const std::string& text) {
   return out;
 }
 
-std::vector<Verdict> worst_first(std::vector<Verdict> verdicts) {
-  std::stable_sort(verdicts.begin(), verdicts.end(), [](const Verdict& a, const Verdict& b) {
-    if (shown_as(a) != shown_as(b)) return shown_as(a) < shown_as(b);  // the enum is in display order
-    if (a.change.value_or(0) != b.change.value_or(0)) return a.change.value_or(0) > b.change.value_or(0);
-    return a.series.benchmark < b.series.benchmark;
-  });
-  return verdicts;
-}
-
 // Formats one tolerance, or the range that the policy's patterns span. Tolerances of exact or secondary metrics count
 // only if there are no others. Returns "" if nothing was judged.
 std::string tolerance_text(const std::vector<Verdict>& verdicts) {
@@ -103,7 +93,7 @@ const char* conclusion(const ComparisonResult& result) {
 // Formats the line that people read first. It's printed last, so that it stays on the screen. `ab` only
 // answers a question, so it neither passes nor fails.
 std::string answer_text(const ComparisonResult& result) {
-  const Conclusion final_conclusion = conclusion_of(result);
+  const Conclusion& final_conclusion = result.session.conclusion;
   const bool is_worse = result.exits.front() == Exit::regression || result.exits.front() == Exit::benchmark;
   if (result.session.kind != SessionKind::gate)
     return coloured(final_conclusion.headline, is_worse ? Direction::worse : Direction::none) + "\n";
@@ -186,7 +176,7 @@ std::vector<Finding> merge_similar_findings(const std::vector<Finding>& findings
     return key;
   };
   const auto is_mergeable = [](const Finding& f) {
-    return f.urgency == Urgency::note && !f.subject.empty() && !cause_in(f);
+    return f.urgency == Urgency::note && !f.subject.empty() && !is_cause_finding(f);
   };
   std::map<std::string, std::size_t> occurrences;
   for (const Finding& f : findings) occurrences[key_of(f)] += is_mergeable(f);
@@ -236,10 +226,10 @@ nlohmann::json json_of(const ComparisonResult& result) {
   }
   out["results"] = nlohmann::json::array();
   for (const Verdict& v : worst_first(result.verdicts)) {
-    const std::optional<Cause> cause = cause_for(v, result.findings);
     nlohmann::json& row = out["results"].emplace_back(json_of(v));
-    row["cause"] = cause ? json_of(*cause) : nlohmann::json(nullptr);
-    row["edited"] = is_edited(v, result.findings);
+    row["cause"] = v.cause ? json_of(*v.cause) : nlohmann::json(nullptr);
+    row["edited"] = v.is_edited;
+    row["allocations"] = v.allocations ? json_of(*v.allocations) : nlohmann::json(nullptr);
   }
   out["findings"] = json_of(result.findings);
   out["changed_files"] = nlohmann::json::array();
@@ -248,9 +238,6 @@ nlohmann::json json_of(const ComparisonResult& result) {
   out["steps"] = nlohmann::json::array();
   for (const StepCost& step : result.step_costs)
     out["steps"].push_back({{"name", step.name}, {"seconds", step.seconds}, {"processes", step.processes}});
-  std::size_t index = 0;
-  for (const Verdict& v : worst_first(result.verdicts))
-    out["results"][index++]["allocations"] = allocations_json(v, result.findings);
   out["verdict"] = conclusion(result);
   out["counts"] = gate::counts(result.verdicts);
   const std::vector<Exit> exits = exits_of(result);

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/compare/comparison_result.h"
+#include "harness/model/comparison_result.h"
 #include "harness/text/markdown.h"
 
 namespace screens {

@@ -8,11 +8,11 @@
 #include <cstdlib>
 #include <random>
 
+#include "harness/compare/conclusion.h"
 #include "harness/model/notices.h"
 #include "harness/screens/verdict_notes.h"
 #include "harness/screens/versions_screen.h"
 #include "harness/text/allocation_text.h"
-#include "harness/text/cause_finding.h"
 #include "harness/text/headline.h"
 #include "harness/text/log_detection.h"
 
@@ -22,6 +22,10 @@ namespace {
 using namespace harness;
 using ::testing::HasSubstr;
 using ::testing::Not;
+
+std::string screen_of(const ComparisonResult& compared, bool explains = false) {
+  return screens::as_text(with_conclusion(compared), explains);
+}
 
 ComparisonResult passed_gate() {
   ComparisonResult compared;
@@ -36,22 +40,22 @@ std::string text_with(VerdictKind verdict, const std::string& note, int benchmar
     Verdict& v = compared.verdicts.emplace_back();
     v.series.benchmark = fmt::format("BM_Wide/{:02}", i);
     v.verdict = verdict;
-    v.note = note;
+    v.note = {harness::Reason::unknown, note};
   }
-  return as_text(compared);
+  return screen_of(compared);
 }
 
 TEST(VerdictScreen, PrintsBackgroundNotesOnlyIfAskedOrWithoutAVerdict) {
   ComparisonResult compared = passed_gate();
   compared.findings = {notices::takes_turns("BM_Sum", "it has threads"), notices::no_self_check("")};
-  EXPECT_THAT(as_text(compared), Not(HasSubstr("N060")));
-  EXPECT_THAT(as_text(compared), HasSubstr("C503"));
-  EXPECT_THAT(as_text(compared, true), HasSubstr("N060"));
+  EXPECT_THAT(screen_of(compared), Not(HasSubstr("N060")));
+  EXPECT_THAT(screen_of(compared), HasSubstr("C503"));
+  EXPECT_THAT(screen_of(compared, true), HasSubstr("N060"));
   EXPECT_THAT(as_json(compared), HasSubstr("N060"));
   compared.verdicts.emplace_back().verdict = VerdictKind::unsure;
-  EXPECT_THAT(as_text(compared), Not(HasSubstr("N060")));
+  EXPECT_THAT(screen_of(compared), Not(HasSubstr("N060")));
   compared.exits = {Exit::no_verdict};
-  EXPECT_THAT(as_text(compared), HasSubstr("N060"));
+  EXPECT_THAT(screen_of(compared), HasSubstr("N060"));
 }
 
 TEST(VerdictScreen, GroupsRowsWithTheSameReason) {
@@ -69,9 +73,9 @@ TEST(VerdictScreen, AnIncomparableRowKeepsItsReasonBesideItsAllocations) {
   Verdict& v = compared.verdicts.emplace_back();
   v.series.benchmark = "BM_Find";
   v.verdict = VerdictKind::incomparable;
-  v.note = "nobody awaits it";
-  compared.findings = {allocation_finding(v.series, {.base_calls = 100, .head_calls = 10})};
-  EXPECT_THAT(as_text(compared), HasSubstr("nobody awaits it; allocations"));
+  v.note = {harness::Reason::unknown, "nobody awaits it"};
+  v.allocations = {.base_calls = 100, .head_calls = 10};
+  EXPECT_THAT(screen_of(compared), HasSubstr("nobody awaits it; allocations"));
 }
 
 TEST(VerdictScreen, FoldsDozensOfUnremarkableRows) {
@@ -91,15 +95,17 @@ TEST(VerdictScreen, FoldsDozensOfUnremarkableRows) {
     };
     for (int i = 0; i < count; ++i) {
       add(fmt::format("equal{}", i), VerdictKind::same, -0.01, 0.02);
-      add(fmt::format("open{}", i), VerdictKind::unsure, -0.1, 0.2).note = "only 3 of 8 pairs measured";
+      add(fmt::format("open{}", i), VerdictKind::unsure, -0.1, 0.2).note = {harness::Reason::unknown,
+                                                                            "only 3 of 8 pairs measured"};
     }
     add("steep", VerdictKind::slower, 0.1, 0.2);
-    add("remarkable", VerdictKind::same, 0.01, 0.02).note = "a real change, but within the tolerance";
+    add("remarkable", VerdictKind::same, 0.01, 0.02).note = {harness::Reason::unknown,
+                                                             "a real change, but within the tolerance"};
     add("suspicious", VerdictKind::unsure, 0.1, 0.2);
-    const std::string text = as_text(compared);
+    const std::string text = screen_of(compared);
     for (const char* name : {"steep", "suspicious"}) EXPECT_THAT(text, HasSubstr(name));
     EXPECT_THAT(text, Not(HasSubstr("a real change")));
-    EXPECT_THAT(as_text(compared, true), HasSubstr("a real change"));
+    EXPECT_THAT(screen_of(compared, true), HasSubstr("a real change"));
     const bool has_rows = count == 4;
     EXPECT_EQ(text.find("equal3") != std::string::npos, has_rows) << text;
     EXPECT_EQ(text.find("open3") != std::string::npos, has_rows) << text;
@@ -116,7 +122,7 @@ Verdict timed_verdict(const std::string& name, VerdictKind kind, double change, 
   v.change = change, v.lo = change - 0.01, v.hi = change + 0.01, v.error = 0.01;
   v.pairs = 8;
   v.confirmed = true;
-  v.note = note;
+  v.note = {harness::Reason::unknown, note};
   return v;
 }
 
@@ -125,10 +131,10 @@ TEST(VerdictScreen, ARowHasOneRemark) {
   compared.verdicts = {timed_verdict("a", VerdictKind::slower, 0.3, "edited in a.py: both ran; first; second"),
                        timed_verdict("b", VerdictKind::same, 0.3, "below the minimum; third")};
   compared.findings = {{.code = "W134", .subject = "a", .text = "a is edited", .facts = R"({"benchmarks": ["a"]})"}};
-  for (const char* shown : {"first", "below the minimum"}) EXPECT_THAT(as_text(compared), HasSubstr(shown));
+  for (const char* shown : {"first", "below the minimum"}) EXPECT_THAT(screen_of(compared), HasSubstr(shown));
   for (const char* hidden : {"a.py", "second", "third"}) {
-    EXPECT_THAT(as_text(compared), Not(HasSubstr(hidden)));
-    EXPECT_THAT(as_text(compared, true), HasSubstr(hidden));
+    EXPECT_THAT(screen_of(compared), Not(HasSubstr(hidden)));
+    EXPECT_THAT(screen_of(compared, true), HasSubstr(hidden));
   }
 }
 
@@ -143,16 +149,16 @@ TEST(VerdictScreen, AGateHasFewLinesApartFromItsTableAndNamesWhatItLeavesOut) {
     for (std::size_t i = fails ? 1 + random() % 9 : 0; i > 0; --i) {
       const std::string name = fmt::format("f{}", i);
       compared.verdicts.push_back(timed_verdict(name, VerdictKind::slower, 0.3));
-      compared.findings.push_back(
-          finding_of({.benchmark = name, .function = name, .line_text = "x", .commit = CauseCommit{"c", "s", 1, 2}}));
+      compared.verdicts.back().cause = {
+          .benchmark = name, .function = name, .line_text = "x", .commit = CauseCommit{"c", "s", 1, 2}};
     }
     for (std::size_t i = random() % 9; i > 0; --i) compared.findings.push_back({fmt::format("W90{}", i), "", "a note"});
     for (std::size_t i = random() % 3; i > 0; --i) compared.coverage_notes.push_back({"N052", "", "uncovered"});
     compared.findings.push_back(notices::policy_edited("", "tolerance"));
-    const std::string text = as_text(compared), after_table = text.substr(text.find("\n\n", text.find("verdict")));
+    const std::string text = screen_of(compared), after_table = text.substr(text.find("\n\n", text.find("verdict")));
     EXPECT_LE(2 + count_lines(after_table), fails ? 14u : 6u) << text;
     EXPECT_THAT(text, HasSubstr("P402  this change edits"));
-    for (const Finding& f : compared.findings) EXPECT_TRUE(cause_in(f) || text.find(f.code) != text.npos) << text;
+    for (const Finding& f : compared.findings) EXPECT_TRUE(text.find(f.code) != text.npos) << text;
   }
 }
 
@@ -161,20 +167,20 @@ TEST(VerdictScreen, CountsResultsIfABenchmarkHasSeveral) {
   for (const char* name : {"a", "a", "b", "b"}) compared.verdicts.push_back(timed_verdict(name, VerdictKind::same, 0));
   compared.verdicts[0].unmeasured = Unmeasured::unchanged_code;
   for (const char* part : {"1 of 4 results runs unchanged", "none of 2 benchmarks is slower", "\n4 results: 4 same;"})
-    EXPECT_THAT(as_text(compared), HasSubstr(part));
+    EXPECT_THAT(screen_of(compared), HasSubstr(part));
 }
 
 TEST(VerdictScreen, AfterASignalItFoldsOpenRowsAndBlamesNoSelfCheck) {
   ComparisonResult compared = passed_gate();
   compared.findings = {notices::self_check_unfinished("control", "a", 1, 8),
                        notices::self_check_unfinished("control", "b", 1, 8)};
-  EXPECT_THAT(as_text(compared), HasSubstr("C505  control: a"));
-  EXPECT_THAT(as_text(compared), Not(HasSubstr("C505  control: b")));
+  EXPECT_THAT(screen_of(compared), HasSubstr("C505  control: a"));
+  EXPECT_THAT(screen_of(compared), Not(HasSubstr("C505  control: b")));
   compared.exits = {Exit::interrupted};
   for (int i = 0; i < 9; ++i) compared.verdicts.push_back(timed_verdict(std::to_string(i), VerdictKind::unsure, 0));
   for (Verdict& v : compared.verdicts) v.pairs = 2, v.confirmed.reset();
-  EXPECT_THAT(as_text(compared), HasSubstr("9 benchmarks, which need more time"));
-  EXPECT_THAT(as_text(compared), Not(HasSubstr("C505")));
+  EXPECT_THAT(screen_of(compared), HasSubstr("9 benchmarks, which need more time"));
+  EXPECT_THAT(screen_of(compared), Not(HasSubstr("C505")));
 }
 
 TEST(VerdictScreen, MergesNotesThatApplyToManyBenchmarks) {
@@ -184,8 +190,8 @@ TEST(VerdictScreen, MergesNotesThatApplyToManyBenchmarks) {
     compared.findings.push_back(notices::disturbed(name, i, 8, why, 2));
     compared.findings.push_back(notices::slower_than_release(name, "+12 %", "v1", "native", 8));
   }
-  EXPECT_THAT(as_text(compared), HasSubstr("P406  b8"));
-  const std::string text = as_text(compared, true);
+  EXPECT_THAT(screen_of(compared), HasSubstr("P406  b8"));
+  const std::string text = screen_of(compared, true);
   EXPECT_THAT(text, HasSubstr("W121  b0 (and 8 more like it): 0 of 8 pairs were disturbed"));
   EXPECT_THAT(text, Not(HasSubstr("W121  b1")));
   EXPECT_THAT(text, HasSubstr("P406  b8")) << "a slowdown is no remark";
@@ -202,9 +208,10 @@ TEST(VerdictScreen, HasOneEntryForFailuresThatDifferOnlyInNamesAndNumbers) {
     Verdict& v = compared.verdicts.emplace_back();
     v.series.benchmark = fmt::format("test_parse[case{:02}]", i);
     v.verdict = VerdictKind::failed;
-    v.note = fmt::format("head: it ended with exit code {}: no file case{:02}.txt at 0x7f{}", i < 42 ? 1 : 2, i, i);
+    v.note = {harness::Reason::unknown,
+              fmt::format("head: it ended with exit code {}: no file case{:02}.txt at 0x7f{}", i < 42 ? 1 : 2, i, i)};
   }
-  for (const std::string& text : {as_text(compared), markdown(as_page(compared), 60000)}) {
+  for (const std::string& text : {screen_of(compared), markdown(as_page(compared), 60000)}) {
     const std::string shown = text.substr(0, text.find("All 43 results"));
     EXPECT_THAT(shown, HasSubstr(" and 41 more"));
     EXPECT_THAT(shown, Not(HasSubstr("case01")));
@@ -225,8 +232,8 @@ TEST(VerdictScreen, InALogFoldsSameRowsAndDoesNotWrapTheOthers) {
     v.base_median = v.head_median = 1e-6;
     v.change = 0;
   }
-  EXPECT_THAT(as_text(compared), HasSubstr(long_name + "0  native    1.000 "));
-  EXPECT_THAT(as_text(compared), HasSubstr("same    6 benchmarks, within their tolerance"));
+  EXPECT_THAT(screen_of(compared), HasSubstr(long_name + "0  native    1.000 "));
+  EXPECT_THAT(screen_of(compared), HasSubstr("same    6 benchmarks, within their tolerance"));
 }
 
 TEST(VerdictScreen, CountsUnsureBenchmarksWhetherOrNotTheyBlock) {

@@ -8,7 +8,6 @@
 #include <set>
 #include <utility>
 
-#include "harness/compare/edited_benchmarks.h"
 #include "harness/gate/unsure.h"
 #include "harness/model/noisy.h"
 #include "harness/model/uncompared.h"
@@ -46,19 +45,18 @@ std::string padded_word(Shown word, std::size_t columns) {
   return text + std::string(std::max(columns, width(text)) - width(text), ' ') + "  ";
 }
 
-// Replaces each note with the row's remark. A change of allocations goes before that, since nothing else shows it,
-// except in a row without a result, whose remark is the reason for that.
-std::vector<Verdict> with_remarks(std::vector<Verdict> verdicts, const std::vector<Finding>& findings) {
-  std::vector<Verdict> allocations = verdicts;
-  for (Verdict& v : allocations) v.note.clear();
-  allocations = with_allocation_notes(std::move(allocations), findings);
-  for (std::size_t i = 0; i < verdicts.size(); ++i) {
-    Verdict& v = verdicts[i];
-    const std::string &allocation_note = allocations[i].note, remark = row_remark(v, is_edited(v, findings));
-    if (allocation_note.empty() || v.verdict == VerdictKind::failed) {
-      v.note = remark;
-    } else {
-      v.note = v.base_median || remark.empty() ? allocation_note : fmt::format("{}; {}", remark, allocation_note);
+// Replaces each note with what the row shows. A benchmark's change of allocations goes first, since nothing else shows
+// it, except in a row without a result, whose remark is the reason for that.
+std::vector<Verdict> with_shown_notes(std::vector<Verdict> verdicts, bool explains) {
+  std::set<std::pair<std::string, std::string>> with_allocations;  // benchmark and platform
+  for (Verdict& v : verdicts) {
+    if (!explains) v.note = row_remark(v);
+    if (!v.allocations || !with_allocations.emplace(v.series.benchmark, v.series.lane).second) continue;
+    const Note allocations(Reason::memory, "allocations " + allocation_text(*v.allocations, utf8_locale()));
+    if (explains) {
+      v.note = allocations + v.note;
+    } else if (v.verdict != VerdictKind::failed) {
+      v.note = v.base_median ? allocations : v.note + allocations;
     }
   }
   return verdicts;
@@ -150,8 +148,7 @@ bool has_several_results_per_benchmark(const std::vector<Verdict>& verdicts) {
 }
 
 std::string verdict_table(const ComparisonResult& result, const std::vector<Verdict>& worst_first, bool explains) {
-  const std::vector<Verdict> verdicts =
-      explains ? with_allocation_notes(worst_first, result.findings) : with_remarks(worst_first, result.findings);
+  const std::vector<Verdict> verdicts = with_shown_notes(worst_first, explains);
   const FoldedRows folded(result, verdicts, explains);
   std::vector<std::vector<std::string>> rows;
   std::string note_above;
@@ -160,7 +157,8 @@ std::string verdict_table(const ComparisonResult& result, const std::vector<Verd
     const Verdict& v = *group.first;
     if (runs_unchanged_code(v) || folded.includes(v)) continue;
     constexpr std::size_t min_abbreviated_columns = 20;
-    const bool is_repeated = std::exchange(note_above, v.note) == v.note && width(v.note) >= min_abbreviated_columns;
+    const std::string note = v.note.text();
+    const bool is_repeated = std::exchange(note_above, note) == note && width(note) >= min_abbreviated_columns;
     const std::string level = lower_confidence_text(v);
     if (!level.empty()) levels.insert(fmt::format("* {} pairs give {}\n", v.pairs, level));
     const RowValues values = row_values(v, "-");
@@ -170,7 +168,7 @@ std::string verdict_table(const ComparisonResult& result, const std::vector<Verd
     rows.push_back({coloured(in_words_of(v.series, word), direction), row_name(v.series) + impl + others_text(group),
                     v.series.lane, values.base.text(), values.head.text(),
                     v.change ? coloured(change_text(*v.change, v), direction) : "-",
-                    (level.empty() ? "" : "*") + interval_text(v), pairs_text(v), is_repeated ? "as above" : v.note});
+                    (level.empty() ? "" : "*") + interval_text(v), pairs_text(v), is_repeated ? "as above" : note});
   }
   const std::vector<Column> columns = {{"verdict"},        {"benchmark"},         {"platform", false, true},
                                        {"base", true},     {"head", true},        {"change", true},

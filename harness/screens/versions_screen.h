@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/compare/comparison_result.h"
+#include "harness/model/comparison_result.h"
 
 namespace screens {
 

@@ -1,5 +1,6 @@
 #include "harness/stats/contrast.h"
 
+#include <algorithm>
 #include <cmath>
 
 #include "harness/model/figure.h"
@@ -16,6 +17,15 @@ double difference(double base, double head, Scale scale, bool more_is_better) {
   if (base == head) return 0;  // 0 / 0 too
   const double d = scale == Scale::ratio ? std::log(head / base) : head - base;
   return more_is_better ? -d : d;
+}
+
+std::vector<double> differences(const Contrast& c) {
+  std::vector<double> all;
+  for (std::size_t i = 0; i < std::min(c.base.size(), c.head.size()); ++i) {
+    const auto [base, head] = c.compared.empty() ? std::array{c.base[i], c.head[i]} : c.compared[i];
+    all.push_back(difference(base, head, scale_of(c.series.kind), c.series.better == harness::Better::more));
+  }
+  return all;
 }
 
 double tolerance_on_scale(double tolerance, Word<MetricKind> kind, double base_median) {

@@ -29,6 +29,9 @@ Scale scale_of(harness::Word<harness::MetricKind> kind);
 // 0, and NaN where a sign changes.
 double difference(double base, double head, Scale scale, bool more_is_better);
 
+// Returns that of each pair.
+std::vector<double> differences(const Contrast& contrast);
+
 // Returns the tolerance on the scale of the differences: log(1 + tolerance) for ratios; for counts that share of
 // |base|; for shares of 1, percentage points.
 double tolerance_on_scale(double tolerance, harness::Word<harness::MetricKind> kind, double base_median);

@@ -54,8 +54,8 @@ struct HistoryComparison {
   Word<HistoryRole> role;
   std::string base, head;                          // commits
   std::map<std::string, PairedRatio> ratios = {};  // by ratio_key(); benchmarks without a ratio are missing
-  std::vector<Finding> findings = {};              // only those of a step, which name its cause
-  std::set<std::string> unfinished = {};           // the benchmarks that time ran out for
+  std::vector<Cause> causes = {};
+  std::set<std::string> unfinished = {};  // the benchmarks that time ran out for
 };
 
 inline constexpr std::string_view edited_benchmark_code = "W134";

@@ -3,6 +3,7 @@
 #include <unordered_map>
 
 #include "harness/store/connection.h"
+#include "harness/store/earlier_results.h"
 #include "harness/store/exported_code_hashes.h"
 #include "harness/store/ids.h"
 #include "harness/store/sqlite_write.h"
@@ -22,7 +23,7 @@ class Writer {
     if (s.base) base = build(*s.base);
     if (s.head) head = build(*s.head);
     s.parent = session_of(record.parent_uuid);
-    const std::int64_t id = write_session(connection_, s, ids_.machine(s.machine), base, head);
+    const std::int64_t id = write_session(connection_, s, ids_.machine(s.machine), base, head, record.outcome);
     for (const Launch& launch : record.launches) {
       const auto& of = launch.side == Side::base ? base : head;
       if (!of) throw Error(Exit::internal, "a launch of side '" + launch.side + "' in a session without that build");
@@ -89,6 +90,7 @@ std::vector<BulkAdded> add_records(const std::string& path, std::span<const Reco
     std::vector<BulkAdded> added;
     Writer writer(connection);
     for (const Record& record : records) added.push_back(writer.add(record));
+    complete_earlier_results(connection);
     transaction.commit();
     return added;
   });

@@ -8,6 +8,7 @@
 #include <cstring>
 #include <filesystem>
 
+#include "harness/store/earlier_results.h"
 #include "harness/store/readable_file.h"
 #include "harness/store/row_ids.h"
 #include "harness/store/schema.h"
@@ -155,6 +156,7 @@ void Connection::migrate(int version, bool empty) {
   // Another process may have come first.
   for (auto n = std::size_t(database_.execAndGet("PRAGMA user_version").getInt()); n < schemas.size(); ++n)
     database_.exec(schemas[n]);
+  if (!empty) complete_earlier_results(*this);
   database_.exec(fmt::format("PRAGMA application_id = {}", application_id));
   database_.exec(fmt::format("PRAGMA user_version = {}", schemas.size()));
   writing.commit();

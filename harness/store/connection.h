@@ -2,9 +2,10 @@
 // rollback journal, so that the database is a single file, which can be copied while nobody writes to it.
 #pragma once
 
+#include <cstdint>
+// SQLiteCpp 3.2 uses the types of <cstdint> without including it.
 #include <SQLiteCpp/SQLiteCpp.h>
 
-#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -14,6 +15,7 @@
 #include "harness/model/model.h"
 #include "harness/store/busy_handler.h"
 #include "harness/store/fields.h"
+#include "harness/store/json_columns.h"
 #include "harness/store/store.h"
 
 namespace harness {
@@ -35,14 +37,18 @@ std::vector<std::string> names_in(const std::string& lines);
 // Binds the parameters after `index`. A struct needs one for each field.
 template <class Value>
 void bind_next(SQLite::Statement& statement, int& index, const Value& value) {
-  if constexpr (HasFields<Value>) {
+  if constexpr (IsJsonColumn<Value>) {
+    value == Value() ? statement.bind(++index) : statement.bind(++index, json_column(value));
+  } else if constexpr (HasFields<Value>) {
     fields(value, [&](FieldName, const auto& member) { bind_next(statement, index, member); });
   } else if constexpr (requires { value.has_value(); }) {
     value ? bind_next(statement, index, *value) : statement.bind(++index);
   } else if constexpr (requires { value.text(); }) {
-    statement.bind(++index, value.text());  // a Word
+    statement.bind(++index, value.text());  // a Word or a Note
   } else if constexpr (std::same_as<Value, std::vector<std::string>>) {
     statement.bind(++index, lines_of(value));
+  } else if constexpr (std::same_as<Value, std::vector<double>>) {
+    value.empty() ? statement.bind(++index) : statement.bind(++index, value.data(), int(value.size() * sizeof(double)));
   } else {
     statement.bind(++index, value);
   }
@@ -59,7 +65,11 @@ SQLite::Statement& bound(SQLite::Statement& statement, const Values&... values) 
 // The counterpart of bind_next.
 template <class Value>
 void read_next(SQLite::Statement& row, int& index, Value& into) {
-  if constexpr (HasFields<Value>) {
+  if constexpr (IsJsonColumn<Value>) {
+    if (const SQLite::Column column = row.getColumn(index++); !column.isNull()) read_json_column(text(column), into);
+  } else if constexpr (std::same_as<Value, Note>) {
+    into = {Reason::unknown, text(row.getColumn(index++))};  // The column `remarks` follows, with its parts.
+  } else if constexpr (HasFields<Value>) {
     fields(into, [&](FieldName, auto& member) { read_next(row, index, member); });
   } else if constexpr (requires { into.has_value(); }) {
     row.getColumn(index).isNull() ? void(++index) : read_next(row, index, into.emplace());

@@ -5,8 +5,9 @@
 #include <concepts>
 #include <string>
 #include <type_traits>
+#include <vector>
 
-#include "harness/model/model.h"
+#include "harness/model/comparison_result.h"
 
 namespace harness {
 
@@ -121,6 +122,19 @@ void fields(Is<Verdict> auto& v, auto&& field) {
   field("unmeasured", v.unmeasured);
   field("fresh_pairs", v.fresh_pairs);
   field("changed_functions", v.changed_functions);
+  field("remarks", v.note.remarks);  // Schema 9 begins here.
+  field("base_values", v.values.base);
+  field("head_values", v.values.head);
+  field("differences", v.values.differences);
+  field("other_metrics", v.other_metrics);
+  field("cause", v.cause);
+  field("allocations", v.allocations);
+  field("source", v.source);
+  field("printed", v.series.printed);
+  field("base_failure", v.base_failure);
+  field({"is_edited", "edited"}, v.is_edited);
+  field("lacks_pairs", v.lacks_pairs);
+  field("withholds", v.withholds);
 }
 
 void fields(Is<Acceptance> auto& a, auto&& field) {  // stored in the table `verdict`
@@ -137,6 +151,90 @@ void fields(Is<Finding> auto& f, auto&& field) {
   field("urgency", f.urgency);
   field("facts", f.facts);
 }
+
+// The following structs are stored as JSON, in one column each (json_columns.h).
+
+void fields(Is<Remark> auto& r, auto&& field) {
+  field("reason", r.reason);
+  field("text", r.text);
+  field("detail", r.detail);
+}
+
+void fields(Is<OtherMetric> auto& m, auto&& field) {
+  field("series", m.series);
+  field("base", m.base);
+  field("head", m.head);
+}
+
+void fields(Is<AllocationChange> auto& a, auto&& field) {
+  field("base_calls", a.base_calls);
+  field("head_calls", a.head_calls);
+  field("base_bytes", a.base_bytes);
+  field("head_bytes", a.head_bytes);
+  field("function", a.function);
+}
+
+void fields(Is<CauseCommit> auto& c, auto&& field) {
+  field("id", c.id);
+  field("subject", c.subject);
+  field("position", c.position);
+  field("commits", c.count);
+  field("bisected", c.is_bisected);
+}
+
+void fields(Is<Suspect> auto& s, auto&& field) {
+  field("file", s.file);
+  field("line", s.line);
+  field("text", s.text);
+  field("removed", s.is_removed);
+}
+
+void fields(Is<StackTimes> auto& s, auto&& field) {
+  field("functions", s.functions);
+  field("base", s.base);
+  field("head", s.head);
+}
+
+void fields(Is<Cause> auto& c, auto&& field) {
+  field("benchmark", c.benchmark);
+  field("lane", c.lane);
+  field("reason", c.missing);
+  field("detail", c.detail);
+  field("function", c.function);
+  field("file", c.file);
+  field("share", c.share);
+  field("line", c.line);
+  field("text", c.line_text);
+  field("commit", c.commit);
+  field("suspects", c.suspects);
+  field("lines_before", c.lines_before);
+  field("indented_line", c.indented_line);
+  field("lines_after", c.lines_after);
+  field("stacks", c.stacks);
+}
+
+void fields(Is<ChangedFile> auto& f, auto&& field) {
+  field("path", f.path);
+  field("coverage", f.coverage);
+  field("benchmarks", f.benchmarks);
+}
+
+void fields(Is<ComparisonOutcome> auto& o, auto&& field) {
+  field("exits", o.exits);
+  field("reported", o.reported);
+  field("needs_fail_on", o.needs_fail_on);
+  field("doubts", o.doubts);
+  field("coverage_notes", o.coverage_notes);
+  field("changed_files", o.changed_files);
+  field("steps", o.steps);
+  field("release_session", o.release_session);
+  field("profiled_cause", o.profiled_cause);
+}
+
+// The members of a verdict that have such a column. It's NULL if they're empty.
+template <class T>
+concept IsJsonColumn = Is<T, std::vector<Remark>> || Is<T, std::vector<OtherMetric>> || Is<T, std::optional<Cause>> ||
+    Is<T, std::optional<AllocationChange>>;
 
 struct AnyField {
   void operator()(FieldName, auto&) const {}

@@ -7,6 +7,7 @@
 
 #include "harness/store/attached_merge.h"
 #include "harness/store/connection.h"
+#include "harness/store/earlier_results.h"
 #include "harness/store/ids.h"
 #include "harness/store/maintenance.h"
 #include "harness/store/readable_file.h"
@@ -50,19 +51,24 @@ const std::string known_things =
 )",
                 fmt::arg("machine", columns<Machine>()), fmt::arg("build", columns<Build>()));
 
-const std::string sessions =
-    fmt::format(R"(
+// A file of a history's branch may be of schema 8, which only lacks some columns.
+bool has_whole_results(Connection& c) { return c.database().execAndGet("PRAGMA other.user_version").getInt() >= 9; }
+
+std::string sessions_sql(bool has_outcome) {
+  return fmt::format(R"(
   INSERT INTO to_session SELECT o.id, {id}, 1
     FROM other.session o WHERE o.state <> 'running' AND NOT EXISTS (SELECT 1 FROM main.session m WHERE m.uuid = o.uuid);
   INSERT INTO to_session SELECT o.id, m.id, 0 FROM other.session o JOIN main.session m USING (uuid);
-  INSERT INTO main.session(id, parent, machine, base, head, {session}, {conclusion})
+  INSERT INTO main.session(id, parent, machine, base, head, outcome, {session}, {conclusion})
     SELECT s.new, (SELECT p.new FROM to_session p WHERE p.old = o.parent), m.new,
            (SELECT b.new FROM to_build b WHERE b.old = o.base), (SELECT h.new FROM to_build h WHERE h.old = o.head),
-           {session}, {conclusion}
+           {outcome}, {session}, {conclusion}
     FROM other.session o JOIN to_session s ON s.old = o.id AND s.is_new JOIN to_machine m ON m.old = o.machine ORDER BY s.new;
 )",
-                fmt::arg("id", new_id("session", "started_ns", "2 * (SELECT count(*) FROM other.session)")),
-                fmt::arg("session", columns<Session>()), fmt::arg("conclusion", columns<Conclusion>()));
+                     fmt::arg("id", new_id("session", "started_ns", "2 * (SELECT count(*) FROM other.session)")),
+                     fmt::arg("session", columns<Session>()), fmt::arg("conclusion", columns<Conclusion>()),
+                     fmt::arg("outcome", has_outcome ? "outcome" : "''"));
+}
 
 const std::string launches =
     fmt::format(R"(
@@ -82,12 +88,15 @@ const std::string thinned = R"(
     JOIN to_session s ON s.old = t.session AND s.is_new JOIN to_series e ON e.old = t.series JOIN to_build b ON b.old = t.build;
 )";
 
-const std::string verdicts =
-    fmt::format(R"(
+std::string verdicts_sql(bool has_all_columns) {
+  const std::string all = columns<Verdict>();
+  const std::string present = has_all_columns ? all : all.substr(0, all.find(", remarks"));
+  return fmt::format(R"(
   INSERT INTO main.verdict(session, series, {verdict}, {acceptance}) SELECT s.new, e.new, {verdict}, {acceptance}
     FROM other.verdict v JOIN to_session s ON s.old = v.session AND s.is_new JOIN to_series e ON e.old = v.series ORDER BY v.id;
 )",
-                fmt::arg("verdict", columns<Verdict>()), fmt::arg("acceptance", columns<Acceptance>()));
+                     fmt::arg("verdict", present), fmt::arg("acceptance", columns<Acceptance>()));
+}
 
 const std::string findings = fmt::format(R"(
   INSERT INTO main.finding(session, {finding}) SELECT s.new, {finding}
@@ -264,7 +273,9 @@ Merged merge_attached(Connection& c, MergedRows rows) {
   SQLite::Transaction transaction(c.database());
   c.database().exec(known_things);
   map_series(c);
-  c.database().exec(sessions);
+  const bool is_whole = has_whole_results(c);
+  c.database().exec(sessions_sql(is_whole));
+  const std::string verdicts = verdicts_sql(is_whole);
   // Compiling a statement takes longer than running it on a small file, so empty tables are skipped.
   for (const auto& [table, sql] :
        {std::pair("launch", &launches), {"thinned", &thinned}, {"verdict", &verdicts}, {"finding", &findings}}) {
@@ -273,6 +284,7 @@ Merged merge_attached(Connection& c, MergedRows rows) {
   const Merged merged = rows == MergedRows::all ? count_merged(c) : Merged();
   if (rows == MergedRows::all) {
     for (const std::string& sql : {ideas, regressions, trends, scorecards}) c.database().exec(sql);
+    complete_earlier_results(c);
   }
   transaction.commit();
   return merged;

@@ -4,6 +4,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include <cmath>
 #include <csignal>
 #include <filesystem>
 
@@ -153,7 +154,7 @@ TEST_F(OldFile, SentencesOfEarlierVersionsBecomeColumns) {
     EXPECT_EQ(found[i].accepted, cases[i].accepted) << cases[i].note;
     EXPECT_EQ(found[i].fresh_pairs, cases[i].fresh_pairs) << cases[i].note;
     EXPECT_EQ(found[i].unmeasured, cases[i].unmeasured) << cases[i].note;
-    EXPECT_EQ(found[i].note, cases[i].note) << "it stays, for people";
+    EXPECT_EQ(found[i].note.text(), cases[i].note) << "it stays, for people";
   }
 }
 
@@ -199,6 +200,79 @@ TEST_F(OldFile, GatesOfEarlierVersionsGetTheirResult) {
     EXPECT_EQ(found.result, cases[i].result) << i;
     EXPECT_EQ(found.exit, cases[i].exit) << i;
     EXPECT_EQ(found.headline, cases[i].headline);
+  }
+}
+
+// Round 0 has the values 1 and 2. A long run follows, and then the rounds begin again, with 4 and 8.
+TEST_F(OldFile, LearnsWhichPairsWereReplacedAndWhichDecided) {
+  {
+    SQLite::Database db(path_, SQLite::OPEN_READWRITE);
+    db.exec(R"(
+      INSERT INTO launch SELECT id + step, session, arm, 0, side, slot, mode, pairing, seed, layout_seed, started_ns,
+        elapsed_ns, core, overlap, steal, user_ns, system_ns, peak_rss_bytes, switches, exit, why, benchmarks
+      FROM launch, (SELECT 2 AS step, 'apart: a long run' AS why UNION SELECT 4, '');
+      INSERT INTO sample VALUES (5, 1, 10, x'0000000000001040'), (6, 1, 10, x'0000000000002040');
+      UPDATE verdict SET base_median = 4, head_median = 8, note = 'judged by long runs; short ones show more')");
+  }
+  const auto store = open_sqlite(path_, Access::write);
+  SQLite::Database db(path_, SQLite::OPEN_READONLY);
+  EXPECT_EQ(db.execAndGet("SELECT group_concat(aside) FROM launch").getString(), "replaced,replaced,apart,apart,,");
+  const Verdict v = store->verdicts(1).at(0);
+  EXPECT_EQ(v.values.base, std::vector{4.0});
+  EXPECT_EQ(v.values.head, std::vector{8.0});
+  EXPECT_DOUBLE_EQ(v.values.differences.at(0), std::log(2));
+  EXPECT_EQ(v.note.remarks.at(0).text, "judged by long runs");
+  EXPECT_EQ(v.note.text(), "judged by long runs; short ones show more");
+}
+
+TEST_F(OldFile, LearnsThatItsTimesWereScaledToTheOldAmountOfWork) {
+  SQLite::Database(path_, SQLite::OPEN_READWRITE).exec("UPDATE verdict SET head_median = 1");
+  const Verdict v = open_sqlite(path_, Access::write)->verdicts(1).at(0);
+  EXPECT_EQ(v.values.head, std::vector{1.0});
+  EXPECT_EQ(v.values.differences, std::vector{0.0});
+}
+
+TEST_F(OldFile, GivesItsFindingsFactsToTheirRowsAlsoInAFileOfABranch) {
+  {
+    SQLite::Database db(path_, SQLite::OPEN_READWRITE);
+    for (const char* schema : schemas.subspan(1, 7)) db.exec(schema);
+    db.exec(R"(PRAGMA user_version = 8;
+      UPDATE verdict SET note = 'edited in b.cpp: each version ran its own; more';
+      INSERT INTO finding(session, code, subject, text, facts) VALUES
+        (1, 'N070', 'b', '', '{"lane": "native", "function": "parse", "share": 0.9, "file": "a.c", "line": 7,
+          "text": "x++;", "reason": null, "detail": null, "source": [["{"], "  x++;", ["}"]],
+          "commit": {"id": "abc", "subject": "Count", "position": 2, "commits": 3, "bisected": true},
+          "suspects": [], "stacks": [[["main", "parse"], 0.5, 1.5]]}'),
+        (1, 'N080', 'b', '', '{"lane": "native", "impl": "own", "base_calls": null, "head_calls": null,
+          "base_bytes": 8, "head_bytes": 24, "function": null}'),
+        (1, 'W134', 'b', '', '{"benchmarks": ["b"]}'),
+        (1, 'N071', 'b', '', '{"lane": 3, "source": 1, "stacks": "x", "commit": []}'))");
+  }
+  const std::string joined = folder_.path + "/joined.db", merged = folder_.path + "/merged.db";
+  RunFileMerge(joined).add(path_);
+  merge(merged, joined);
+  const Cause cause{.benchmark = "b",
+                    .lane = "native",
+                    .function = "parse",
+                    .file = "a.c",
+                    .share = 0.9,
+                    .line = 7,
+                    .line_text = "x++;",
+                    .commit = CauseCommit{"abc", "Count", 2, 3, true},
+                    .lines_before = {"{"},
+                    .lines_after = {"}"},
+                    .indented_line = "  x++;",
+                    .stacks = {{{"main", "parse"}, 0.5, 1.5}}};
+  for (const std::string& file : {merged, path_}) {
+    const auto store = open_sqlite(file, Access::read);
+    const ComparisonResult result = store->load(store->sessions().at(0));
+    const Verdict& v = result.verdicts.at(0);
+    EXPECT_TRUE(v.cause == cause) << file;
+    EXPECT_TRUE(v.allocations == AllocationChange({.base_bytes = 8, .head_bytes = 24})) << file;
+    EXPECT_TRUE(v.is_edited);
+    EXPECT_EQ(v.note.remarks.at(0).reason, Reason::edited_benchmark);
+    EXPECT_EQ(result.exits, std::vector{Exit::regression});
+    EXPECT_EQ(result.findings.size(), 5U);
   }
 }
 

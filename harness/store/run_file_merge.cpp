@@ -10,6 +10,9 @@
 namespace harness {
 namespace {
 
+// merge_attached() reads the tables of this schema as they are, which is far quicker than a migration of each file.
+constexpr std::size_t oldest_mergeable_schema = 8;
+
 // Anybody who may push can write these files, and SQLite would run a view, a trigger or a virtual table.
 void refuse_foreign_schema(SQLite::Database& database) {
   SQLite::Statement object(
@@ -52,6 +55,7 @@ void copy_and_migrate(const std::string& file, std::size_t version, const std::s
   }
   whole.exec(copy_rows + "DETACH DATABASE other");
   for (const char* schema : schemas.subspan(version)) whole.exec(schema);
+  whole.exec(fmt::format("PRAGMA user_version = {}", schemas.size()));
 }
 
 }  // namespace
@@ -71,7 +75,7 @@ void RunFileMerge::add(const std::string& file) try {
     const AttachedDatabase attached(joined_, file);
     refuse_foreign_schema(joined_.database());
     version = schema_version(joined_.database());
-    if (version == schemas.size()) return void(merge_attached(joined_, MergedRows::run_file));
+    if (version >= oldest_mergeable_schema) return void(merge_attached(joined_, MergedRows::run_file));
   }
   const TemporaryFolder folder;
   const std::string migrated = folder.path + "/migrated.db";

@@ -23,7 +23,7 @@ namespace fs = std::filesystem;
 constexpr std::string_view ending = ".db";
 
 // Rows keep their ids. Of a comparison's pairs, only one launch of each benchmark stays, with its duration and no
-// values.
+// values. Its verdicts lose those values, too, and its outcome the lists that only `--explain` prints.
 constexpr const char* copy_rows = R"(
   INSERT INTO machine SELECT * FROM other.machine WHERE id IN (SELECT machine FROM other.session WHERE id IN ({0}));
   INSERT INTO build SELECT * FROM other.build WHERE id IN (SELECT base FROM other.session WHERE id IN ({0})
@@ -38,6 +38,8 @@ constexpr const char* copy_rows = R"(
   INSERT INTO thinned SELECT * FROM other.thinned WHERE session = {1};
   INSERT INTO verdict(id, session, series, {2}, {3}) SELECT id, session, series, {2}, {3} FROM other.verdict
     WHERE session IN ({0});
+  UPDATE verdict SET base_values = NULL, head_values = NULL, differences = NULL, other_metrics = NULL;
+  UPDATE session SET outcome = json_remove(outcome, '$.steps', '$.changed_files') WHERE json_valid(outcome);
   INSERT INTO finding SELECT * FROM other.finding WHERE session IN ({0});
   INSERT INTO series SELECT * FROM other.series
     WHERE id IN (SELECT series FROM sample UNION SELECT series FROM thinned UNION SELECT series FROM verdict);

@@ -5,7 +5,6 @@
 #include <filesystem>
 #include <map>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "harness/model/model.h"
@@ -20,29 +19,6 @@
 
 namespace harness {
 namespace {
-
-// If long runs disagree with a benchmark's short batches, the session measures it again, from round 0. Stored launches
-// never change, so the replaced ones are set aside here, when they're read.
-// Takes the launches of one session, in the order in which they were added.
-std::vector<Launch> with_replaced_set_aside(std::vector<Launch> launches) {
-  struct Earlier {
-    std::vector<Launch*> counted;
-    bool has_long_run = false;
-  };
-  std::map<std::tuple<std::string, std::string, std::string, bool>, Earlier> by_benchmark;
-  for (Launch& launch : launches) {
-    if (launch.side == Side::solo || launch.mode != Mode::time || launch.benchmarks.size() != 1) continue;
-    Earlier& earlier = by_benchmark[{launch.lane, launch.impl, launch.benchmarks[0], launch.side == Side::head}];
-    earlier.has_long_run |= launch.aside == Aside::apart;
-    if (!launch.failure.empty()) continue;
-    if (launch.round == 0 && earlier.has_long_run) {
-      for (Launch* replaced : earlier.counted) set_aside(*replaced, Aside::apart, "replaced by long runs");
-      earlier.counted.clear();
-    }
-    earlier.counted.push_back(&launch);
-  }
-  return launches;
-}
 
 class SqliteStore final : public Store {
  public:
@@ -60,7 +36,7 @@ class SqliteStore final : public Store {
       running.state = SessionState::running;
       running.ended_ns.reset();
       running.conclusion = {};
-      const std::int64_t id = write_session(connection_, std::move(running), machine, base, head);
+      const std::int64_t id = write_session(connection_, std::move(running), machine, base, head, "{}");
       contexts_[id] = {base, head, s.machine.machine_class};
       return id;
     });
@@ -122,6 +98,32 @@ class SqliteStore final : public Store {
     });
   }
 
+  void replace_pairs(std::int64_t session, std::span<const Launch> launches) override {
+    transaction([&] {
+      for (Launch launch : launches) {
+        set_aside(launch, Aside::replaced, "long runs decide instead");
+        connection_.run(
+            "UPDATE launch SET aside = ?, failure = ? WHERE session = ? AND side = ? AND mode = ? AND benchmarks = ? "
+            "AND failure = '' AND arm IN (SELECT id FROM arm WHERE impl = ? AND lane = ?)",
+            launch.aside, launch.failure, session, launch.side, launch.mode, launch.benchmarks, launch.impl,
+            launch.lane);
+      }
+    });
+  }
+
+  void save(const ComparisonResult& result) override {
+    const Session& s = result.session;
+    transaction([&] {
+      connection_.run("DELETE FROM verdict WHERE session = ?", s.id);
+      connection_.run("DELETE FROM finding WHERE session = ?", s.id);
+      for (const Verdict& v : result.verdicts)
+        write_verdict(connection_, s.id, ids_.series(v.series, s.machine.machine_class), v);
+      for (const Finding& f : result.findings) write_finding(connection_, s.id, f);
+      write_outcome(connection_, s.id, result);
+      write_conclusion(connection_, s.id, s.conclusion);
+    });
+  }
+
   void end(std::int64_t session, Word<SessionState> state) override {
     connection_.guarded(
         [&] { connection_.run("UPDATE session SET state = ?, ended_ns = ? WHERE id = ?", state, now_ns(), session); });
@@ -135,13 +137,21 @@ class SqliteStore final : public Store {
     return connection_.guarded([&] { return read_sessions(connection_); });
   }
   std::vector<Launch> launches(std::int64_t session) override {
-    return with_replaced_set_aside(connection_.guarded([&] { return read_launches(connection_, session); }));
+    return connection_.guarded([&] { return read_launches(connection_, session); });
   }
   std::vector<Verdict> verdicts(std::int64_t session) override {
     return connection_.guarded([&] { return read_verdicts(connection_, session); });
   }
   std::vector<Finding> findings(std::int64_t session) override {
     return connection_.guarded([&] { return read_findings(connection_, session); });
+  }
+  ComparisonResult load(const Session& session) override {
+    return connection_.guarded([&] {
+      ComparisonResult result = read_result(connection_, session);
+      if (const std::optional<Session> release = read_session(connection_, result.release_session))
+        result.since_release.push_back(read_result(connection_, *release));
+      return result;
+    });
   }
   History& history() override { return history_; }
   std::string path() const override { return path_; }

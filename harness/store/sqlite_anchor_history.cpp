@@ -37,7 +37,8 @@ std::vector<HistoryComparison> SqliteHistory::history_comparisons() {
     }
     for (HistoryComparison& comparison : all) {
       SQLite::Statement& row = connection_.query(
-          "SELECT series, verdict, change, lo, hi, confirmed, unmeasured, base_median FROM verdict WHERE session = ?",
+          "SELECT series, verdict, change, lo, hi, confirmed, unmeasured, base_median, cause FROM verdict WHERE "
+          "session = ?",
           comparison.session);
       while (row.executeStep()) {
         std::int64_t series = 0;
@@ -45,7 +46,9 @@ std::vector<HistoryComparison> SqliteHistory::history_comparisons() {
         std::optional<double> change, lo, hi, base;
         std::optional<bool> is_confirmed;
         Word<Unmeasured> unmeasured;
-        read_row(row, series, verdict, change, lo, hi, is_confirmed, unmeasured, base);
+        std::optional<Cause> cause;
+        read_row(row, series, verdict, change, lo, hi, is_confirmed, unmeasured, base, cause);
+        if (cause) comparison.causes.push_back(std::move(*cause));
         const auto& [benchmark, key, is_metric] = names[series];
         if (is_metric && !change && comparison.role != HistoryRole::step) continue;
         if (is_metric && !change) change = 0;
@@ -62,11 +65,6 @@ std::vector<HistoryComparison> SqliteHistory::history_comparisons() {
                                   unmeasured == Unmeasured::unchanged_code,
                                   base.value_or(0)};
       }
-      if (comparison.role != HistoryRole::step) continue;
-      SQLite::Statement& finding = connection_.query(
-          fmt::format("SELECT {} FROM finding WHERE session = ? ORDER BY id", columns<Finding>("finding.")),
-          comparison.session);
-      while (finding.executeStep()) read_row(finding, comparison.findings.emplace_back());
     }
     return all;
   });

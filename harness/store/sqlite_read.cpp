@@ -26,6 +26,13 @@ Session session_of(SQLite::Statement& row) {
   return s;
 }
 
+std::optional<Session> only_session_of(SQLite::Statement& row) {
+  if (!row.executeStep()) return std::nullopt;
+  Session session = session_of(row);
+  row.tryReset();
+  return session;
+}
+
 void add_thinned(Connection& connection, std::int64_t session, std::vector<Launch>& out) {
   SQLite::Statement& row = connection.query(
       fmt::format("SELECT thinned.side, thinned.data, {} FROM thinned JOIN series ON series.id = thinned.series "
@@ -62,11 +69,11 @@ std::vector<Session> read_sessions(Connection& connection) {
 }
 
 std::optional<Session> read_session(Connection& connection, std::int64_t id) {
-  SQLite::Statement& row = connection.query(session_query + "WHERE s.id = ?", id);
-  if (!row.executeStep()) return std::nullopt;
-  Session session = session_of(row);
-  row.tryReset();
-  return session;
+  return only_session_of(connection.query(session_query + "WHERE s.id = ?", id));
+}
+
+std::optional<Session> read_session(Connection& connection, const std::string& uuid) {
+  return only_session_of(connection.query(session_query + "WHERE s.uuid = ?", uuid));
 }
 
 std::vector<Launch> read_launches(Connection& connection, std::int64_t session) {
@@ -116,6 +123,15 @@ std::vector<Finding> read_findings(Connection& connection, std::int64_t session)
   std::vector<Finding> out;
   while (row.executeStep()) read_row(row, out.emplace_back());
   return out;
+}
+
+ComparisonResult read_result(Connection& connection, const Session& session) {
+  ComparisonResult result(session);
+  SQLite::Statement& row = connection.query("SELECT outcome FROM session WHERE id = ?", session.id);
+  while (row.executeStep()) read_json_column<ComparisonOutcome>(text(row.getColumn(0)), result);
+  result.verdicts = read_verdicts(connection, session.id);
+  result.findings = read_findings(connection, session.id);
+  return result;
 }
 
 }  // namespace harness

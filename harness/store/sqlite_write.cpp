@@ -8,11 +8,11 @@
 namespace harness {
 
 std::int64_t write_session(Connection& connection, Session s, std::int64_t machine, std::optional<std::int64_t> base,
-                           std::optional<std::int64_t> head) {
+                           std::optional<std::int64_t> head, const std::string& outcome) {
   s.details = details_with_build_names(s);
   return connection.insert("INSERT INTO session",
-                           "parent, machine, base, head, " + columns<Session>() + ", " + columns<Conclusion>(),
-                           s.parent, machine, base, head, s, s.conclusion);
+                           "parent, machine, base, head, outcome, " + columns<Session>() + ", " + columns<Conclusion>(),
+                           s.parent, machine, base, head, outcome, s, s.conclusion);
 }
 
 std::int64_t write_launch(Connection& connection, std::int64_t session, std::int64_t arm, const Launch& l) {
@@ -38,6 +38,10 @@ void write_verdict(Connection& connection, std::int64_t session, std::int64_t se
 
 void write_finding(Connection& connection, std::int64_t session, const Finding& f) {
   connection.insert("INSERT INTO finding", "session, " + columns<Finding>(), session, f);
+}
+
+void write_outcome(Connection& connection, std::int64_t session, const ComparisonOutcome& outcome) {
+  connection.run("UPDATE session SET outcome = ? WHERE id = ?", json_column(outcome), session);
 }
 
 void write_conclusion(Connection& connection, std::int64_t session, const Conclusion& c) {

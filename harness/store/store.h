@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/model/model.h"
+#include "harness/model/comparison_result.h"
 #include "harness/store/history.h"
 
 namespace harness {
@@ -31,8 +31,13 @@ class Store {
   virtual void add(std::int64_t session, std::span<const Finding> findings) {
     for (const Finding& finding : findings) add(session, finding);
   }
+  // Sets aside all pairs that the session has of these launches' benchmark, because later ones replace them.
+  virtual void replace_pairs(std::int64_t session, std::span<const Launch> launches) = 0;
+  // Stores the result of its session in one transaction, instead of an earlier one. The comparison with the release has
+  // a session of its own, which has to be saved, too.
+  virtual void save(const ComparisonResult& result) = 0;
   virtual void end(std::int64_t session, Word<SessionState> state) = 0;  // done | partial
-  // Stores how a comparison ended, instead of an earlier conclusion. reopen() removes it.
+  // Stores how a comparison without a result ended, instead of an earlier conclusion. reopen() removes it.
   virtual void conclude(std::int64_t session, const Conclusion& conclusion) = 0;
   // Marks a partial session as running in this process and returns it, so that add() can continue it. Throws
   // Error(usage) if there's no such session, or if it's done or still running, and Error(incomparable) if it's from a
@@ -44,6 +49,8 @@ class Store {
   virtual std::vector<Launch> launches(std::int64_t session) = 0;
   virtual std::vector<Verdict> verdicts(std::int64_t session) = 0;
   virtual std::vector<Finding> findings(std::int64_t session) = 0;
+  // Returns what save() has stored, with the comparison with the release.
+  virtual ComparisonResult load(const Session& session) = 0;
 
   virtual History& history() = 0;  // valid as long as the store
 

@@ -4,8 +4,6 @@
 
 #include <cmath>
 #include <nlohmann/json.hpp>
-#include <set>
-#include <utility>
 
 #include "harness/text/quantity.h"
 
@@ -36,7 +34,9 @@ std::string allocation_bytes_text(const AllocationChange& change, const std::str
   return allocation_calls_text(change.base_bytes) + arrow + allocation_calls_text(change.head_bytes) + " B";
 }
 
-nlohmann::json allocation_facts(const AllocationChange& change) {
+}  // namespace
+
+nlohmann::json json_of(const AllocationChange& change) {
   const auto number = [](const std::optional<double>& x) { return x ? nlohmann::json(*x) : nlohmann::json(); };
   return {{"base_calls", number(change.base_calls)},
           {"head_calls", number(change.head_calls)},
@@ -45,10 +45,8 @@ nlohmann::json allocation_facts(const AllocationChange& change) {
           {"function", change.function.empty() ? nlohmann::json() : nlohmann::json(change.function)}};
 }
 
-}  // namespace
-
 Finding allocation_finding(const Series& series, const AllocationChange& change) {
-  nlohmann::json facts = allocation_facts(change);
+  nlohmann::json facts = json_of(change);
   facts["lane"] = series.lane;
   facts["impl"] = series.impl;
   return {.code = changed_allocations_code,
@@ -59,46 +57,12 @@ Finding allocation_finding(const Series& series, const AllocationChange& change)
 
 bool is_allocation_finding(const Finding& finding) { return finding.code == changed_allocations_code; }
 
-std::optional<AllocationChange> allocation_change_of(const Verdict& verdict, std::span<const Finding> findings) {
-  const Series& series = verdict.series;
-  if (!series.primary && !series.metric.starts_with("alloc")) return std::nullopt;
-  for (const Finding& finding : findings) {
-    if (!is_allocation_finding(finding) || finding.subject != series.benchmark) continue;
-    // An imported file may have any facts.
-    nlohmann::json facts = nlohmann::json::parse(finding.facts, nullptr, false);
-    if (!facts.is_object() || facts["lane"] != series.lane || facts["impl"] != series.impl) continue;
-    const auto number = [&](const char* name) {
-      return facts[name].is_number() ? std::optional(facts[name].get<double>()) : std::nullopt;
-    };
-    return AllocationChange{number("base_calls"), number("head_calls"), number("base_bytes").value_or(0),
-                            number("head_bytes").value_or(0),
-                            facts["function"].is_string() ? facts["function"].get<std::string>() : ""};
-  }
-  return std::nullopt;
-}
-
 std::string allocation_text(const AllocationChange& change, bool utf8) {
   const std::string arrow = utf8 ? " → " : " -> ";
   std::string text = allocation_bytes_text(change, arrow, utf8);
   if (change.base_calls && change.head_calls)
     text = fmt::format("{} ({})", changed_calls_text(*change.base_calls, *change.head_calls, arrow), text);
   return change.function.empty() ? text : text + ", more in " + change.function;
-}
-
-std::vector<Verdict> with_allocation_notes(std::vector<Verdict> verdicts, std::span<const Finding> findings) {
-  std::set<std::pair<std::string, std::string>> shown;  // benchmark and lane
-  for (Verdict& v : verdicts) {
-    const std::optional<AllocationChange> change = allocation_change_of(v, findings);
-    if (!change || !shown.emplace(v.series.benchmark, v.series.lane).second) continue;
-    v.note =
-        fmt::format("allocations {}{}{}", allocation_text(*change, utf8_locale()), v.note.empty() ? "" : "; ", v.note);
-  }
-  return verdicts;
-}
-
-nlohmann::json allocations_json(const Verdict& verdict, std::span<const Finding> findings) {
-  const std::optional<AllocationChange> change = allocation_change_of(verdict, findings);
-  return change ? allocation_facts(*change) : nlohmann::json();
 }
 
 }  // namespace harness

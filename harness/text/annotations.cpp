@@ -65,9 +65,10 @@ const char* kind_of(const Verdict& v) {
   }
 }
 
-std::string annotation(const char* kind, const Verdict& v, const std::optional<Cause>& cause) {
+std::string annotation(const char* kind, const Verdict& v) {
+  const std::optional<Cause>& cause = v.cause;
   std::string text = v.change ? fmt::format("{} {}", change_text(*v.change, v), interval_text(v)) : "";
-  if (!v.note.empty()) text += (text.empty() ? "" : "; ") + v.note;
+  if (!v.note.empty()) text += (text.empty() ? "" : "; ") + v.note.text();
   if (cause) text += "; " + cause_text(*cause);
   const std::string source = cause && !likeliest_line(*cause).empty() ? likeliest_line(*cause) : v.source;
   return command(kind, location(source),
@@ -92,7 +93,7 @@ std::string annotations(const GatePage& page) {
     for (const Verdict& v : page.verdicts) {
       const char* its = kind_of(v);
       if (its != nullptr && its == std::string_view("error") && !page.blocks) its = "warning";
-      if (its != nullptr && kind == its) lines.push_back(annotation(its, v, cause_for(v, page.findings)));
+      if (its != nullptr && kind == its) lines.push_back(annotation(its, v));
     }
     const std::size_t told = std::min(lines.size(), annotations_of_a_kind);
     for (std::size_t i = 0; i < told; ++i) out += lines[i];

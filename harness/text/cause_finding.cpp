@@ -4,8 +4,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include "harness/text/rate.h"
-
 namespace harness {
 namespace {
 
@@ -108,9 +106,6 @@ nlohmann::json json_of(const Cause& cause) {
 Finding finding_of(const Cause& cause) {
   nlohmann::json facts = json_of(cause);
   facts["lane"] = cause.lane;
-  if (cause.line > 0)
-    facts["source"] = nlohmann::json::array({cause.lines_before, cause.indented_line, cause.lines_after});
-  for (const auto& [functions, base, head] : cause.stacks) facts["stacks"].push_back({functions, base, head});
   const NoCause missing = cause.missing;
   const std::string_view code = missing == NoCause::none      ? named_cause_code
                                 : missing <= NoCause::unclear ? no_single_place_code
@@ -119,58 +114,10 @@ Finding finding_of(const Cause& cause) {
           facts.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)};
 }
 
-std::optional<Cause> cause_in(const Finding& finding) {
-  if (finding.code != named_cause_code && finding.code != no_single_place_code && finding.code != no_profile_code)
-    return std::nullopt;
-  try {
-    const nlohmann::json facts = nlohmann::json::parse(finding.facts);
-    const auto fact = [&]<class Value>(const char* name, const Value& otherwise) {
-      return facts.at(name).is_null() ? otherwise : facts.at(name).get<Value>();
-    };
-    const std::string none;
-    Cause cause{.benchmark = finding.subject,
-                .lane = fact("lane", none),
-                .missing = Word<NoCause>::find(fact("reason", none)).value_or(NoCause::failed),
-                .detail = fact("detail", none),
-                .function = fact("function", none),
-                .file = fact("file", none),
-                .share = fact("share", 0.0),
-                .line = fact("line", 0),
-                .line_text = fact("text", none)};
-    if (const nlohmann::json& commit = facts.at("commit"); !commit.is_null()) {
-      cause.commit = {commit.at("id").get<std::string>(), commit.at("subject").get<std::string>(),
-                      commit.at("position").get<std::size_t>(), commit.at("commits").get<std::size_t>(),
-                      commit.at("bisected").get<bool>()};
-    }
-    for (const nlohmann::json& suspect : facts.value("suspects", nlohmann::json::array())) {
-      cause.suspects.push_back({suspect.at("file").get<std::string>(), suspect.at("line").get<int>(),
-                                suspect.at("text").get<std::string>(), suspect.at("removed").get<bool>()});
-    }
-    if (facts.contains("source")) {
-      facts["source"].at(0).get_to(cause.lines_before);
-      facts["source"].at(1).get_to(cause.indented_line);
-      facts["source"].at(2).get_to(cause.lines_after);
-    }
-    for (const nlohmann::json& stack : facts.value("stacks", nlohmann::json::array())) {
-      cause.stacks.push_back(
-          {stack.at(0).get<std::vector<std::string>>(), stack.at(1).get<double>(), stack.at(2).get<double>()});
-    }
-    return cause;
-  } catch (const nlohmann::json::exception&) {
-    return std::nullopt;  // An imported file may contain anything.
-  }
+bool is_cause_finding(const Finding& finding) {
+  return finding.code == named_cause_code || finding.code == no_single_place_code || finding.code == no_profile_code;
 }
 
-std::optional<Cause> cause_for(const Verdict& verdict, std::span<const Finding> findings) {
-  const Series& series = verdict.series;
-  const bool is_speed = series.kind == MetricKind::time || is_rate(series.unit);
-  if (verdict.verdict != VerdictKind::slower || !is_speed || !series.primary || series.impl != own_impl)
-    return std::nullopt;
-  for (const Finding& finding : findings) {
-    if (finding.subject != series.benchmark) continue;
-    if (std::optional<Cause> cause = cause_in(finding); cause && cause->lane == series.lane) return cause;
-  }
-  return std::nullopt;
-}
+bool is_no_profile_finding(const Finding& finding) { return finding.code == no_profile_code; }
 
 }  // namespace harness

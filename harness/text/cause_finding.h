@@ -1,20 +1,18 @@
-// Stores the cause of a slowdown as the facts of a finding, from which screens, comments and files read it back.
+// Puts the cause of a slowdown into words, and into JSON.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
-#include <optional>
-#include <span>
 #include <string>
 
-#include "harness/model/cause.h"
+#include "harness/model/model.h"
 
 namespace harness {
 
+// A cause is also listed among the findings, for JSON and SQL. Views that show the row's cause leave that finding out.
 Finding finding_of(const Cause& cause);
-// Returns nothing if the finding is about something else.
-std::optional<Cause> cause_in(const Finding& finding);
-// Returns the cause of a verdict, if one was searched for.
-std::optional<Cause> cause_for(const Verdict& verdict, std::span<const Finding> findings);
+bool is_cause_finding(const Finding& finding);
+// Whether the finding says that profiling wasn't possible.
+bool is_no_profile_finding(const Finding& finding);
 
 // Returns "lexer.go:114", or the file alone if no line is known.
 std::string location_text(const Cause& cause);

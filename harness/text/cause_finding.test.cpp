@@ -19,6 +19,7 @@ GatePage page_with_cause(const Cause& cause) {
   slower.verdict = VerdictKind::slower;
   slower.change = 0.3;
   slower.source = "bench.go:5";
+  slower.cause = cause;
   GatePage page;
   page.verdicts = {slower};
   page.findings = {finding_of(cause)};
@@ -48,7 +49,6 @@ TEST(CauseFinding, IsShownAtTheBenchmarkWithAReasonIfNoLineIsKnown) {
   const GatePage page = page_with_cause({"parse", "native", NoCause::stripped, "bench"});
   EXPECT_THAT(annotations(page), HasSubstr("::error file=bench.go,line=5,"));
   EXPECT_THAT(markdown(page, comment_limit_bytes), HasSubstr("no cause is named, because bench is stripped"));
-  EXPECT_FALSE(cause_in({"N070", "parse", "", Urgency::note, R"({"lane": 3})"}));
 }
 
 TEST(ShortNames, KeepTheFunctionAndItsScope) {

@@ -45,12 +45,10 @@ std::optional<std::string> command_pair_headline(std::span<const Verdict> verdic
 }
 
 bool is_about_installed_program(const Finding& finding, const Session& session) {
-  const std::optional<Cause> cause = cause_in(finding);
-  if (!cause || !session.base || !session.head) return false;
+  if (!is_no_profile_finding(finding) || !session.base || !session.head) return false;
   const std::string& command = session.head->label;
   const bool is_on_path = command.substr(0, command.find(' ')).find('/') == std::string::npos;
-  return cause->benchmark == command_pair_name(session.base->label, command) && is_on_path &&
-         NoCause(cause->missing) > NoCause::unclear;
+  return finding.subject == command_pair_name(session.base->label, command) && is_on_path;
 }
 
 }  // namespace harness

@@ -173,7 +173,7 @@ template <class Predicate>
 std::string first_reason_text(std::span<const Verdict> verdicts, Predicate matches) {
   const auto first = std::ranges::find_if(verdicts, [&](const Verdict& v) { return matches(v) && !v.note.empty(); });
   if (first == verdicts.end()) return "";
-  return fmt::format(" ({}: {})", name_of(*first), cut_for_headline(first->note, max_reason_length));
+  return fmt::format(" ({}: {})", name_of(*first), cut_for_headline(first->note.text(), max_reason_length));
 }
 
 bool fails_in_both_versions(const Verdict& v) { return v.unmeasured == Unmeasured::failed_in_both; }
@@ -202,7 +202,7 @@ std::string uncompared_text(std::span<const Verdict> verdicts) {
   if (const auto first = std::ranges::find_if(verdicts, is_unchecked_figure); first != verdicts.end()) {
     const std::size_t others = names_of(verdicts, is_unchecked_figure).size() - 1;
     text += fmt::format("{}{} wasn't compared ({}){}", text.empty() ? "" : "; ", figure_text(*first),
-                        cut_for_headline(first->note, max_reason_length),
+                        cut_for_headline(first->note.text(), max_reason_length),
                         others == 0 ? "" : fmt::format(", nor that of {} more", others));
   }
   return text;
@@ -264,7 +264,7 @@ std::string failure_text(std::span<const Verdict> verdicts, std::size_t count) {
     return std::tuple(shown_as(v) != Shown::failed, !v.base_failure.empty(), v.series.benchmark);
   });
   return fmt::format("{}{} did not run{}", name_of(first), count == 1 ? "" : fmt::format(" and {} more", count - 1),
-                     first.note.empty() ? "" : " (" + cut_for_headline(first.note, max_failure_length) + ")");
+                     first.note.empty() ? "" : " (" + cut_for_headline(first.note.text(), max_failure_length) + ")");
 }
 
 struct HeadlineParts {

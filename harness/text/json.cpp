@@ -75,7 +75,11 @@ json json_of(const Verdict& v) {
               {"fresh_pairs", v.fresh_pairs ? json(*v.fresh_pairs) : json(nullptr)},
               {"withholds", v.withholds},
               {"changed_functions", v.changed_functions},
-              {"note", v.note}};
+              {"note", v.note.text()},
+              {"reasons", json::array()}};
+  for (const Remark& remark : v.note.remarks) {
+    if (remark.reason != Reason::unknown) out["reasons"].push_back(remark.reason);
+  }
   const bool ratios = Figure(s).is_ratio();
   out["ratio"] = ratios ? ratio(v.change, s) : json(nullptr);
   out["lo"] = ratios ? ratio(v.lo, s) : number(v.lo);

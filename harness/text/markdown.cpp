@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 
+#include "harness/model/comparison_result.h"
 #include "harness/model/review_notices.h"
 #include "harness/model/uncompared.h"
 #include "harness/support/lower_case.h"
@@ -54,12 +55,11 @@ std::string change_of(const Verdict& v) {
 // What somebody wants to see before merging: few columns, because a phone shows no more of a table.
 struct ChangedTable {
   bool has_lanes = false;
-  std::span<const Finding> findings = {};
 
   static std::string head() { return "| | Benchmark | Change | Before → after |\n|---|---|--:|--:|\n"; }
   std::string row(const Verdict& v) const {
     const std::string change = change_of(v);
-    const auto allocations = v.series.primary ? allocation_change_of(v, findings) : std::nullopt;
+    const auto allocations = v.series.primary ? v.allocations : std::nullopt;
     return fmt::format(
         "| {} | {}{} | {} | {}{} |\n", in_words_of(v.series, verdict_word(shown_as(v), true)), name_of(v),
         has_lanes ? " " + code(v.series.lane) : "", shown_as(v) == Shown::slower ? "**" + change + "**" : change,
@@ -77,33 +77,29 @@ std::string suspects_list(const Cause& cause) {
 }
 
 // Returns a paragraph for each cause. One that several benchmarks share is shown once.
-std::string cause_paragraphs(const std::vector<Finding>& findings) {
+std::string cause_paragraphs(const std::vector<Cause>& causes) {
   constexpr std::size_t most_shown = 6;  // Each shard of a gate may have three.
   std::string text;
   std::map<std::string, std::string> benchmark_by_place;
-  std::size_t shown = 0;
-  for (const Finding& finding : findings) {
-    const std::optional<Cause> cause = cause_in(finding);
-    if (!cause || ++shown > most_shown) continue;
-    const bool has_other_platform = std::ranges::any_of(findings, [&](const Finding& other) {
-      return other.subject == cause->benchmark && cause_in(other).value_or(*cause).lane != cause->lane;
-    });
-    text += code(cause->benchmark) + (has_other_platform ? " on " + code(cause->lane) : "") + ": ";
-    if (cause->function.empty()) {
-      Cause reason = *cause;
+  for (const Cause& cause : std::span(causes).first(std::min(causes.size(), most_shown))) {
+    const bool has_other_platform = std::ranges::any_of(
+        causes, [&](const Cause& other) { return other.benchmark == cause.benchmark && other.lane != cause.lane; });
+    text += code(cause.benchmark) + (has_other_platform ? " on " + code(cause.lane) : "") + ": ";
+    if (cause.function.empty()) {
+      Cause reason = cause;
       reason.suspects.clear();
-      text += markdown_text(cause_text(reason), 2 * note_characters) + "\n\n" + suspects_list(*cause);
+      text += markdown_text(cause_text(reason), 2 * note_characters) + "\n\n" + suspects_list(cause);
       continue;
     }
-    const std::string place = "**" + code(cause->function) + "**, " + code(location_text(*cause));
-    if (const auto [first, is_new] = benchmark_by_place.try_emplace(place, cause->benchmark); !is_new) {
+    const std::string place = "**" + code(cause.function) + "**, " + code(location_text(cause));
+    if (const auto [first, is_new] = benchmark_by_place.try_emplace(place, cause.benchmark); !is_new) {
       text += "the same cause as for " + code(first->second) + "\n\n";
       continue;
     }
-    text += share_text(*cause) + " " + place;
-    if (cause->commit) text += "; " + markdown_text(commit_text(*cause), note_characters);
-    if (!cause->line_text.empty()) text += "\n\n> " + code(cause->line_text);
-    text += "\n\n" + suspects_list(*cause);
+    text += share_text(cause) + " " + place;
+    if (cause.commit) text += "; " + markdown_text(commit_text(cause), note_characters);
+    if (!cause.line_text.empty()) text += "\n\n> " + code(cause.line_text);
+    text += "\n\n" + suspects_list(cause);
   }
   return text;
 }
@@ -120,15 +116,16 @@ std::string row(const Verdict& v) {
                      name_of(v), code(v.series.lane), markdown_text(values.base.text(), name_characters),
                      markdown_text(values.head.text(), name_characters), change_of(v),
                      markdown_text(range_text(v), name_characters), pairs_text(v),
-                     markdown_text(v.note, note_characters));
+                     markdown_text(v.note.text(), note_characters));
 }
 
 std::string obstacle_line(const VerdictGroup& group) {
   const Verdict& v = *group.first;
   if (only_runs_in_head(v))
-    return fmt::format("- {}{}: {}\n", name_of(v), others_text(group), markdown_text(v.note, 3 * note_characters));
+    return fmt::format("- {}{}: {}\n", name_of(v), others_text(group),
+                       markdown_text(v.note.text(), 3 * note_characters));
   return fmt::format("- {}{}: {}{}\n", name_of(v), others_text(group), screen_word(shown_as(v)),
-                     v.note.empty() ? "" : ". " + markdown_text(v.note, note_characters));
+                     v.note.empty() ? "" : ". " + markdown_text(v.note.text(), note_characters));
 }
 
 std::string line(const Finding& f) {
@@ -154,7 +151,7 @@ void add_lines(std::string& text, const std::vector<Item>& items, std::size_t li
 void add_allocations(std::string& text, const GatePage& page, std::size_t limit) {
   std::vector<std::string> rows;
   for (const Verdict& v : page.verdicts) {
-    const auto change = v.series.primary && !is_changed(v) ? allocation_change_of(v, page.findings) : std::nullopt;
+    const auto change = v.series.primary && !is_changed(v) ? v.allocations : std::nullopt;
     if (!change) continue;
     rows.push_back(fmt::format("| {} | {} {} | {} |\n", name_of(v), verdict_word(shown_as(v), true), change_of(v),
                                markdown_text(allocation_text(*change, true), note_characters)));
@@ -245,7 +242,7 @@ std::string markdown_step(const std::string& title, const std::string& command) 
 std::string markdown(const GatePage& page, std::size_t limit_bytes) {
   std::vector<Verdict> changed, obstacles;
   std::set<std::string> lanes;
-  ChangedTable shown{.findings = page.findings};
+  ChangedTable shown;
   for (const Verdict& v : page.verdicts) {
     const Shown word = shown_as(v);
     if (word == Shown::failed || word == Shown::missing || word == Shown::incomparable || word == Shown::skipped ||
@@ -259,14 +256,15 @@ std::string markdown(const GatePage& page, std::size_t limit_bytes) {
   for (const Finding& f : page.findings) {
     const bool comes_first =
         f.code == notices::message_accepts_nothing.code || f.code == notices::noise_does_not_block.code;
-    if (!cause_in(f)) (comes_first ? first : f.urgency == Urgency::note ? others : urgent).push_back(f);
+    if (!is_cause_finding(f)) (comes_first ? first : f.urgency == Urgency::note ? others : urgent).push_back(f);
   }
   const std::string next = commands(page), end = details_end(page);
   const std::size_t limit = limit_bytes - std::min(limit_bytes, next.size() + end.size() + 3 * note_room_bytes);
 
   std::string text =
       fmt::format("{}\n### {}\n\n{}\n\n", markdown_marker, markdown_text(page.headline, note_characters), page.grounds);
-  if (const std::string causes = cause_paragraphs(page.findings); !changed.empty() && causes.size() <= limit / 4)
+  if (const std::string causes = cause_paragraphs(causes_of(page.verdicts));
+      !changed.empty() && causes.size() <= limit / 4)
     text += causes;
   add_lines(text, first, text.size() + limit / 8, "findings", line);
   if (!first.empty()) text += "\n";

@@ -124,7 +124,7 @@ TEST(Markdown, WhatBecameFasterIsNewsTooAndNoFunctionIsGuessed) {
 
 TEST(Markdown, WhatStopsAGateOrChangesItsPolicyIsNotFolded) {
   Verdict broken = verdict("failed", "broken");
-  broken.note = "signal 11";
+  broken.note = {harness::Reason::unknown, "signal 11"};
   GatePage page = page_with({broken, verdict("same", "calm", 0)});
   page.findings = {{"P402", "bench.toml", "edited", Urgency::urgent}, {"W120", "calm", "warm-up"}};
   const std::string text = markdown(page, comment_limit_bytes);
@@ -306,7 +306,8 @@ TEST(Headline, SaysWhyToTrustIt) {
 TEST(Markdown, ARowStaysARowWhateverTheNamesSay) {
   const std::string evil = "x | y\n\n</details><script>`\n| slower | " + std::string(10000, '`');
   Verdict v = verdict("slower", evil);
-  v.note = v.series.lane = evil;
+  v.series.lane = evil;
+  v.note = {harness::Reason::unknown, evil};
   GatePage page = page_with({v});
   page.findings = {{"P405", evil, evil}};
   page.base = evil;
@@ -383,7 +384,7 @@ TEST(Annotations, PointToTheDeclarationInsideTheRepository) {
 
 TEST(Annotations, OneCommandPerLineWhateverTheNamesSay) {
   Verdict v = verdict("slower", "x\n::add-mask::y\r%0A\xff");
-  v.note = v.series.benchmark;
+  v.note = {harness::Reason::unknown, v.series.benchmark};
   v.source = "a\nb.cpp:1";
   const std::string text = annotations(page_with({v}));
   EXPECT_EQ(count(text, "\n"), 1u);

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <string_view>
 #include <vector>
 
 #include "harness/text/text.h"
@@ -20,17 +19,16 @@ bool exceeds_tolerance(const Verdict& v) {
 
 }  // namespace
 
-std::string row_remark(const Verdict& v, bool is_edited) {
-  constexpr std::string_view separator = "; ";
+Note row_remark(const Verdict& v) {
   constexpr std::size_t max_columns = 90;
   const bool has_result = v.base_median && v.verdict != VerdictKind::failed;
-  std::string note = v.note;
-  if (const std::size_t end = note.find(separator); is_edited && (has_result || end != std::string::npos))
-    note.erase(0, end == std::string::npos ? end : end + separator.size());
-  if (!has_result) return note;
-  if (v.verdict == VerdictKind::same && !exceeds_tolerance(v)) return "";
-  const std::vector<std::string> lines = wrapped(note.substr(0, note.find(separator)), max_columns);
-  return lines.empty() ? "" : lines[0] + (lines.size() > 1 ? " ..." : "");
+  Note note = v.note;
+  std::erase_if(note.remarks, [](const Remark& remark) { return remark.reason == Reason::edited_benchmark; });
+  if (!has_result) return note.empty() ? v.note : note;
+  if (note.empty() || (v.verdict == VerdictKind::same && !exceeds_tolerance(v))) return {};
+  const Remark& first = note.remarks.front();
+  const std::vector<std::string> lines = wrapped(first.text, max_columns);
+  return lines.empty() ? Note() : Note(first.reason, lines[0] + (lines.size() > 1 ? " ..." : ""));
 }
 
 }  // namespace harness

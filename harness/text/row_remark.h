@@ -7,9 +7,8 @@
 
 namespace harness {
 
-// Returns the note's first remark, which is the most important one, or "" if the row is clear without it. A row
-// without a result keeps its whole note, since that's the reason. The note of an edited benchmark begins by saying so,
-// which a finding does, too.
-std::string row_remark(const Verdict& verdict, bool is_edited);
+// Returns the note's first remark, which is the most important one, or nothing if the row is clear without it. A row
+// without a result keeps all remarks, since they're the reason. That a benchmark was edited is left to a finding.
+Note row_remark(const Verdict& verdict);
 
 }  // namespace harness

@@ -32,7 +32,7 @@ std::optional<CauseKey> cause_key(const Verdict& v) {
     return std::nullopt;
   // The numbers in other notes are results, such as the factor that a calibration run showed.
   const bool is_error = word == Shown::failed || word == Shown::skipped;
-  return CauseKey{word, v.series.lane, is_error ? message_pattern(v.note, v.series.benchmark) : v.note};
+  return CauseKey{word, v.series.lane, is_error ? message_pattern(v.note.text(), v.series.benchmark) : v.note.text()};
 }
 
 }  // namespace

@@ -159,7 +159,7 @@ std::vector<Change> find_anchored_changes(std::span<const double> values, const 
   std::erase_if(changes, [&](const Change& c) {
     return c.kind == Class::step && c.position > 0 && std::abs(c.change) < smallest_visible_change(line, c.position);
   });
-  for (const auto& [position, change, session, findings] : steps) {
+  for (const auto& [position, change, session, cause] : steps) {
     const double before = values[position - 1];
     changes.push_back(
         {Class::step, position, position, position, values.size(), before, values[position], change, step_p});
@@ -170,11 +170,7 @@ std::vector<Change> find_anchored_changes(std::span<const double> values, const 
 
 std::optional<harness::Cause> cause_of(const CurrentChange& change) {
   const harness::ConfirmedStep* const step = confirmed_step_at(*change.history, change.session);
-  if (step == nullptr) return std::nullopt;
-  harness::Verdict verdict;
-  verdict.series = change.history->stored.series;
-  verdict.verdict = harness::VerdictKind::slower;
-  return cause_for(verdict, step->findings);
+  return step == nullptr ? std::nullopt : step->cause;
 }
 
 }  // namespace trend

@@ -176,7 +176,7 @@ gate::Evidence allocation_evidence(const AllocationState& state, const Policy& p
     return decided_allocation_evidence(*find_shift(AllocationShift::fewer), gate::Call::faster, state.tolerance);
   gate::Evidence same = decided_allocation_evidence(metrics[0], gate::Call::same,
                                                     std::max(state.tolerance, is_unsteady ? policy.tolerance : 0));
-  if (is_unsteady) same.remark = "its allocations vary, but within the tolerance";
+  if (is_unsteady) same.remark = {Reason::within_tolerance, "its allocations vary, but within the tolerance"};
   return same;
 }
 
@@ -316,6 +316,7 @@ AllocationResults compare_allocations(const AllocationInput& input, const Compar
   take_allocation_pairs(states, plan, launcher, context.random);
 
   std::vector<Finding> findings;
+  std::vector<std::pair<Series, AllocationChange>> changes;
   std::vector<Task> growing, retaining;
   AllocationVerdicts verdicts(context, evidence);
   std::size_t left_out = 0;
@@ -323,8 +324,9 @@ AllocationResults compare_allocations(const AllocationInput& input, const Compar
     const bool has_changed = !state.failure && (state.calls().is_clear() || state.bytes().is_clear());
     if (has_changed) {
       const bool finds_function = plan.needs_verdicts && launcher.now() < plan.end;
-      findings.push_back(
-          allocation_finding(state.bytes().contrast.series, change_of_allocations(state, finds_function, context)));
+      const auto& [series, change] =
+          changes.emplace_back(state.bytes().contrast.series, change_of_allocations(state, finds_function, context));
+      findings.push_back(allocation_finding(series, change));
     }
     if (!state.failure && (has_changed || plan.needs_verdicts)) store_allocation_pairs(state, context);
     if (!state.failure && (grew_in_every_pair(state.calls()) || grew_in_every_pair(state.bytes())))
@@ -337,7 +339,7 @@ AllocationResults compare_allocations(const AllocationInput& input, const Compar
   }
   if (left_out > 0 && !plan.needs_verdicts && input.left_s > 0) findings.push_back(allocations_left_out("", left_out));
   std::ranges::move(verdicts.findings(), std::back_inserter(findings));
-  return {std::move(findings), std::move(growing), std::move(retaining)};
+  return {std::move(findings), std::move(changes), std::move(growing), std::move(retaining)};
 }
 
 }  // namespace harness

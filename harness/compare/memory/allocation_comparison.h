@@ -3,6 +3,7 @@
 #pragma once
 
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "harness/compare/times/paired_measurement.h"
@@ -18,8 +19,9 @@ struct AllocationInput {
 
 struct AllocationResults {
   std::vector<Finding> findings;
-  std::vector<Task> growing;    // These benchmarks allocated more in every pair.
-  std::vector<Task> retaining;  // These may leak.
+  std::vector<std::pair<Series, AllocationChange>> changes;  // only the clear ones
+  std::vector<Task> growing;                                 // These benchmarks allocated more in every pair.
+  std::vector<Task> retaining;                               // These may leak.
 };
 
 // Adds the verdicts' evidence. If `evidence` has Valgrind's counts of allocations, they're

@@ -239,7 +239,8 @@ class LeakSearch {
     gate::Judgement& judged = row.judged.judgement;
     // The count has shown this leak, so any memory that it missed can't undo that.
     if (call == LeakCall::leak) judged.lo = std::max(judged.lo, judged.estimate - error);
-    judged.note = is_outside(kind) && call != LeakCall::leak ? fmt::format("{}; {}", outside_note, note) : note;
+    if (is_outside(kind) && call != LeakCall::leak) judged.note = {Reason::memory, outside_note};
+    judged.note += {Reason::memory, note};
     return row;
   }
 

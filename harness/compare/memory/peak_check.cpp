@@ -59,10 +59,10 @@ gate::Evidence peak_row(const Series& series, std::span<const gate::PeakPair> pa
   gate::Evidence row =
       counted_row(series, median_peak(pairs, 0, includes_outside), median_peak(pairs, 1, includes_outside),
                   includes_outside ? huge_page_bytes : outside_bytes, judged.call, tolerance);
-  std::string& note = row.judged.judgement.note;
-  if (outside_bytes > 0) note = "it also uses memory from outside of malloc";
-  if (judged.is_outside) note = outside_note;
-  if (judged.has_moved) note = "the memory has only moved, and the process needs no more";
+  Note& note = row.judged.judgement.note;
+  if (outside_bytes > 0) note = {Reason::memory, "it also uses memory from outside of malloc"};
+  if (judged.is_outside) note = {Reason::memory, outside_note};
+  if (judged.has_moved) note = {Reason::memory, "the memory has only moved, and the process needs no more"};
   return row;
 }
 
@@ -130,7 +130,7 @@ void check_peak(const WatchedBenchmark& benchmark, const HeapRunner& runner, Met
   std::string origin = judged.is_outside ? std::string("; ") + outside_note : "";
   if (has_count_changed && judged.call == gate::Call::suspect) {
     if (const std::string place = runner.find_line(benchmark, peak_metric).place; !place.empty()) {
-      row.judged.judgement.note = "allocated at " + place;
+      row.judged.judgement.note = {Reason::memory, "allocated at " + place};
       origin = "; the extra bytes are allocated at " + place;
     }
   }

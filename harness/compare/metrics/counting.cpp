@@ -187,7 +187,8 @@ void judge(const Policy& policy, const CountedRounds& rounds, Metric metric, Cou
     std::string remark = change_note(change, stats::median(c.base));
     if (metric == Metric::instructions && judged.judgement.call != gate::Call::same)
       remark += most_changed_function_note(rounds.launches[0], change);
-    results.evidence.push_back({.contrast = c, .judged = judged, .tolerance = tolerance.share, .remark = remark});
+    results.evidence.push_back(
+        {.contrast = c, .judged = judged, .tolerance = tolerance.share, .remark = {Reason::counts, remark}});
     return;
   }
   const double spread_percent = 100 * std::max(relative_count_range(c.base), relative_count_range(c.head));

@@ -111,8 +111,9 @@ MetricState state_of_metric(const TimeState& benchmark, const ReportedMetric& me
   }
   if (state.long_runs.paired.task.is_long && (metric.depends_on_length || metric.needs_more_calls)) {
     switch_to_long_runs(state, {});
-    state.long_runs.note = metric.needs_more_calls ? "judged by long runs, because short ones have too few calls for it"
-                                                   : "judged by long runs, because it depends on a run's length";
+    state.long_runs.note = {Reason::long_runs, metric.needs_more_calls
+                                                   ? "judged by long runs, because short ones have too few calls for it"
+                                                   : "judged by long runs, because it depends on a run's length"};
   }
   return state;
 }
@@ -128,19 +129,20 @@ bool allow_for_unequal_calls(const MetricState& state, gate::Evidence& row) {
     ratios.push_back(double(head.samples[0].iterations) / double(base.samples[0].iterations));
   const double calls = stats::median(ratios), distance = std::abs(std::log(calls));
   if (distance <= max_calls_difference) return false;
-  row.remark =
+  row.remark = {
+      Reason::unequal_calls,
       fmt::format("its tool made {:.2g} times as many calls in the new version, so {}", calls,
-                  metric.is_exact_sum ? "it's compared per call" : "this assumes that it doesn't depend on them");
+                  metric.is_exact_sum ? "it's compared per call" : "this assumes that it doesn't depend on them")};
   const double change = std::abs(std::log(stats::median(row.contrast.head) / stats::median(row.contrast.base)));
   gate::Judgement& judgement = row.judged.judgement;
   if (metric.is_exact_sum || judgement.call == gate::Call::same || !(change <= distance + max_calls_difference))
     return false;
   judgement.call = gate::Call::unsure;
-  judgement.note.clear();
-  row.remark = fmt::format(
-      "its tool made {:.2g} times as many calls in the new version, which may explain the change; give the benchmark a "
-      "fixed number of iterations",
-      calls);
+  judgement.note = {};
+  row.remark = {
+      Reason::unequal_calls,
+      fmt::format("its tool made {:.2g} times as many calls in the new version, which may explain the change", calls),
+      "give the benchmark a fixed number of iterations"};
   row.recheck.reset();
   row.far_slower_pairs = 0;
   return true;
@@ -232,7 +234,8 @@ void add_metric_results(std::span<const MetricState> metrics, const Policy& poli
            .obstacle = gate::Obstacle{VerdictKind::skipped, "most runs don't report it", Unmeasured::not_counted}});
     } else if (edit == edits.end() || verdict.verdict == VerdictKind::slower) {
       if (edit != edits.end()) {
-        evidence.remark = edit->obstacle->why;  // A change can't excuse itself by editing the declaration.
+        // A change can't excuse itself by editing the declaration.
+        evidence.remark = {Reason::edited_metric, edit->obstacle->why};
         edits.erase(edit);
       }
       results.evidence.push_back(std::move(evidence));

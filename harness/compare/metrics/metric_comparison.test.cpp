@@ -65,7 +65,7 @@ class DeclaredMetrics : public Sessions {
       red += result.exits == std::vector{Exit::ok} ? 0 : 1;
       for (const Verdict& v : result.verdicts) {
         if (v.withholds || v.verdict == VerdictKind::slower)
-          std::printf("%s: %s\n", std::string(v.verdict).c_str(), v.note.c_str());
+          std::printf("%s: %s\n", std::string(v.verdict).c_str(), v.note.text().c_str());
       }
     }
     std::printf("%d of %d gates are red\n", red, gates);
@@ -127,7 +127,7 @@ TEST_F(DeclaredMetrics, OutliersInBothVersionsHideNoDoubling) {
   for (int i = 0; i < 100; ++i) {
     const Verdict row = metric_row();
     found += row.verdict == VerdictKind::slower ? 1 : 0;
-    if (row.verdict != VerdictKind::slower) misses += std::to_string(row.pairs) + " pairs: " + row.note + "\n";
+    if (row.verdict != VerdictKind::slower) misses += std::to_string(row.pairs) + " pairs: " + row.note.text() + "\n";
   }
   EXPECT_GE(found, 95) << misses;
 }
@@ -164,7 +164,7 @@ TEST_F(DeclaredMetrics, ALongPairIsNotOutvoted) {
   const Verdict row = metric_row();
   EXPECT_EQ(row.verdict, "slower");
   EXPECT_DOUBLE_EQ(*row.head_median, 100);
-  EXPECT_THAT(row.note, testing::HasSubstr("long runs"));
+  EXPECT_THAT(row.note.text(), testing::HasSubstr("long runs"));
   sides_.policy.metrics = {Metric::time};
   EXPECT_EQ(metric_row().series.metric, "time") << "it has no row";
   EXPECT_THAT(findings(), testing::HasSubstr("N082 misses"));
@@ -175,7 +175,7 @@ TEST_F(DeclaredMetrics, LongPairsJudgeOneThatDependsOnTheLength) {
   report({.name = "misses"}, [](bool is_head, double calls) { return calls < 10'000 ? 100 : is_head ? 3 : 1; });
   const Verdict row = metric_row();
   EXPECT_EQ(row.verdict, "slower");
-  EXPECT_THAT(row.note, testing::HasSubstr("depends on a run's length"));
+  EXPECT_THAT(row.note.text(), testing::HasSubstr("depends on a run's length"));
 }
 
 // Each round draws a kind of figure, a change of speed, a tool, and whether the figure has doubled.
@@ -201,7 +201,7 @@ TEST_F(DeclaredMetrics, SpeedNeverChangesAVerdictAndADoublingIsAlwaysFound) {
     });
     const Verdict row = metric_row();
     SCOPED_TRACE(testing::Message() << "round " << round << ": " << shape.first << ", tool " << tool << ", "
-                                    << time_ratio << " times the time; " << row.note);
+                                    << time_ratio << " times the time; " << row.note.text());
     EXPECT_EQ(row.verdict, has_doubled ? "slower" : "same");
     if (shape.first == std::string("cache")) continue;  // A short run may only fill a part of it.
     EXPECT_NEAR(row.head_median.value_or(0) / row.base_median.value_or(0), has_doubled ? 2 : 1, 0.2);
@@ -225,8 +225,8 @@ TEST_F(DeclaredMetrics, UntimedSetupNeverChangesAVerdict) {
     });
     const Verdict row = metric_row();
     SCOPED_TRACE(testing::Message() << "round " << round << ": tool " << tool << ", " << time_ratio
-                                    << " times the time, " << launcher_.untimed_s << " s untimed; " << row.note << "; "
-                                    << result_.session.conclusion.headline);
+                                    << " times the time, " << launcher_.untimed_s << " s untimed; " << row.note.text()
+                                    << "; " << result_.session.conclusion.headline);
     EXPECT_EQ(row.verdict, has_doubled ? "slower" : "same");
   }
 }
@@ -244,7 +244,7 @@ TEST_F(DeclaredMetrics, ABudgetThatRunsOutLosesNoPair) {
     result_ = gate_metrics();
     const Verdict time = *std::ranges::find_if(result_.verdicts, [](const Verdict& v) { return v.series.primary; });
     const std::int64_t pairs = time.pairs + time.fresh_pairs.value_or(0);
-    SCOPED_TRACE(testing::Message() << "round " << round << ": " << pairs << " pairs; " << time.note);
+    SCOPED_TRACE(testing::Message() << "round " << round << ": " << pairs << " pairs; " << time.note.text());
     if (!time.confirmed.value_or(false) && time.verdict != VerdictKind::same) {
       EXPECT_EQ(pairs, std::ssize(launcher_.paired_tasks));
     }
@@ -279,11 +279,11 @@ TEST_F(DeclaredMetrics, AToolThatIgnoresTheTimeGetsNoVerdictFromAGuess) {
     report({.name = "misses"}, [](bool, double calls) { return 1000 + calls; });
     Verdict row = metric_row();
     EXPECT_EQ(row.verdict, "unsure");
-    EXPECT_THAT(row.note, testing::HasSubstr("times as many calls"));
+    EXPECT_THAT(row.note.text(), testing::HasSubstr("times as many calls"));
     report({.name = "misses"}, [](bool is_head, double) { return is_head ? 1000 : 100; });
     row = metric_row();
     EXPECT_EQ(row.verdict, "slower") << "no number of calls explains ten times as many";
-    EXPECT_THAT(row.note, testing::HasSubstr("assumes"));
+    EXPECT_THAT(row.note.text(), testing::HasSubstr("assumes"));
   }
 }
 
@@ -295,7 +295,7 @@ TEST_F(DeclaredMetrics, MayBeZeroOrInfiniteOrChangeByOrdersOfMagnitude) {
         report({.name = "ratio", .better = better},
                [&](bool is_head, double) { return (is_head ? head : base) * (1 + normal(0.001)); });
         const Verdict row = metric_row();
-        SCOPED_TRACE(testing::Message() << base << " to " << head << "; " << row.note);
+        SCOPED_TRACE(testing::Message() << base << " to " << head << "; " << row.note.text());
         EXPECT_EQ(row.verdict, base == head ? "same" : (head > base) == (better == Better::less) ? "slower" : "faster");
         if (std::isinf(head)) {
           EXPECT_EQ(row.head_median, HUGE_VAL);

@@ -66,7 +66,7 @@ TEST_F(AnswerFirst, StopsThereIfAskedToFailFast) {
   EXPECT_EQ(result.exits.front(), Exit::regression);
   EXPECT_EQ(launcher_.pairs, pairs_before_answer_);
   EXPECT_EQ(verdict(result, "b3").verdict, "unsure");
-  EXPECT_THAT(verdict(result, "b3").note, testing::HasSubstr("stopped at the first slowdown"));
+  EXPECT_THAT(verdict(result, "b3").note.text(), testing::HasSubstr("stopped at the first slowdown"));
 }
 
 TEST_F(AnswerFirst, ReportsWhatItKnowsAfterASignal) {
@@ -79,7 +79,7 @@ TEST_F(AnswerFirst, ReportsWhatItKnowsAfterASignal) {
     EXPECT_EQ(result.session.conclusion.exit, 130);
     EXPECT_EQ(result.session.conclusion.result, Result::slower);
     EXPECT_EQ(verdict(result, "b7").verdict, "slower");
-    EXPECT_THAT(verdict(result, "b0").note, testing::StartsWith("not confirmed"));
+    EXPECT_THAT(verdict(result, "b0").note.text(), testing::StartsWith("not confirmed"));
   }
   launcher_.interrupt_at = 0;
   const ComparisonResult resumed = run_gate({.kind = SessionKind::gate, .resume = true});

@@ -23,7 +23,8 @@ TEST(SessionWithChangedWork, ScalesTimesToTheOldAmount) {
   const gate::Contrast contrast = contrast_of(state.measured);
   EXPECT_NEAR(contrast.head[0] / contrast.base[0], 0.95, 1e-9);
   EXPECT_NEAR(contrast.compared[0][1] / contrast.compared[0][0], 0.95, 1e-9);
-  EXPECT_THAT(evidence_of(state).remark, testing::HasSubstr("each operation now handles 20 items instead of 10 items"));
+  EXPECT_THAT(evidence_of(state).remark.text(),
+              testing::HasSubstr("each operation now handles 20 items instead of 10 items"));
 }
 
 TEST(SessionWithChangedWork, KeepsTheTimesOfABenchmarkThatWasNotEdited) {

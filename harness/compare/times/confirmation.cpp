@@ -7,7 +7,6 @@
 #include "harness/gate/settle.h"
 #include "harness/pairing/groups.h"
 #include "harness/stats/multiple.h"
-#include "harness/stats/summary.h"
 
 namespace harness {
 namespace {
@@ -46,17 +45,12 @@ std::vector<gate::Settled> settled_by_new_pairs(PairedStates suspects) {
 void store_confirmation(PairedState& suspect, const gate::Settled& settled, const SamplingRule& rule,
                         bool is_recorded) {
   const PairedTask& fresh = suspect.fresh;
-  gate::ConfirmationResult& recheck = suspect.recheck.emplace(
-      gate::ConfirmationResult{.confirmation = settled.confirmation,
-                               .adjusted_p = std::min(1.0, double(rule.versions) * settled.adjusted_p),
-                               .pairs = fresh.pairs.size(),
-                               .failure = fresh.failure,
-                               .base_failure = fresh.base_failure,
-                               .recorded = is_recorded});
-  if (fresh.pairs.empty()) return;
-  const gate::Contrast contrast = contrast_of(fresh);
-  recheck.base_median = stats::median(contrast.base);
-  recheck.head_median = stats::median(contrast.head);
+  suspect.recheck = {.confirmation = settled.confirmation,
+                     .adjusted_p = std::min(1.0, double(rule.versions) * settled.adjusted_p),
+                     .pairs = fresh.pairs.size(),
+                     .failure = fresh.failure,
+                     .base_failure = fresh.base_failure,
+                     .recorded = is_recorded};
 }
 
 }  // namespace
@@ -112,7 +106,7 @@ bool settle_early(PairedState& state, const gate::Observations& seen) {
   confirmation->lo -= seen.judged.rounding;
   confirmation->hi += seen.judged.rounding;
   state.judged.judgement.call = confirmation->estimate > 0 ? gate::Call::suspect : gate::Call::faster;
-  state.judged.judgement.note.clear();
+  state.judged.judgement.note = {};
   store_confirmation(state, {*confirmation, confirmation->p}, {}, false);
   return true;
 }

@@ -22,6 +22,12 @@ class LaunchBuffer {
     if (Clock::now() - stored_ >= longest_wait) store();
   }
 
+  // Sets aside all pairs that the session has of this pair's benchmark.
+  void replace(std::int64_t session, std::span<const Launch> pair) {
+    store();
+    store_.replace_pairs(session, pair);
+  }
+
   // Flushes the buffer. Call this at the end, because the destructor doesn't.
   void store() {
     if (!launches_.empty()) store_.add(session_, launches_);

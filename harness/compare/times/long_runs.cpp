@@ -251,11 +251,11 @@ void switch_to_long_runs(PairedState& state, const gate::LongRunCheck& check) {
     plain.pairs.clear();
   }
   // The row will have the size that long runs show, so the note mustn't give another estimate of it.
-  state.long_runs.note =
-      fmt::format("judged by {}; short ones show {}, but they {}",
-                  plain.task.order ? "plain runs" : "the means of long runs", state.difference_text(check.short_change),
+  state.long_runs.note = {
+      Reason::long_runs, plain.task.order ? "judged by plain runs" : "judged by the means of long runs",
+      fmt::format("short ones show {}, but they {}", state.difference_text(check.short_change),
                   plain.task.order ? "get only one processor, and don't follow the suite's order"
-                                   : "can miss a rare cost, and disturb caches and branch prediction");
+                                   : "can miss a rare cost, and disturb caches and branch prediction")};
   state.long_runs.replaced = std::exchange(state.measured, std::move(plain));
   state.long_runs.replaced_change = check.short_change;
   state.judged = {};
@@ -275,23 +275,25 @@ void conclude_long_runs(PairedState& state, const gate::Observations& seen) {
   const double seconds = long_run_s(state.long_runs.paired.task);
   if (check.agrees) {
     if (seconds < 0.8 * state.measured.task.base_arm->suite.long_run_s)
-      state.long_runs.note =
-          fmt::format("its long run was cut to {:.2g} s to fit into the suite's limit; raise that", seconds);
+      state.long_runs.note = {Reason::long_runs,
+                              fmt::format("its long run was cut to {:.2g} s to fit into the suite's limit", seconds),
+                              "raise that"};
   } else if (!state.long_runs.is_needed) {
     const auto [lowest, highest] = std::ranges::minmax(seen.long_runs);
-    state.long_runs.note =
+    state.long_runs.note = {
+        Reason::long_runs,
         fmt::format("{} of {} long runs showed up to {}, and the others didn't repeat it", check.disagreeing, pairs,
-                    state.difference_text(check.mean > check.short_change ? highest : lowest));
+                    state.difference_text(check.mean > check.short_change ? highest : lowest))};
   } else if (check.short_change > seen.judged.tolerance && check.mean <= seen.judged.tolerance) {
     state.long_runs.contradiction = fmt::format(
         "{} {}, and time ran out before more could settle it",
         pairs == 1 ? "a long run shows" : fmt::format("{} long runs show", pairs), state.difference_text(check.mean));
   } else {
-    state.long_runs.note = fmt::format("long runs show {}", state.difference_text(check.mean));
+    state.long_runs.note = {Reason::long_runs, "long runs show " + state.difference_text(check.mean)};
   }
 }
 
-std::string method_note(const PairedState& state) {
+Note method_note(const PairedState& state) {
   const auto& shares = state.measured.task.cpu_shares;
   if (!shares) return state.long_runs.note;
   const auto waits = needs_real_time;
@@ -299,8 +301,7 @@ std::string method_note(const PairedState& state) {
                           : waits((*shares)[1])                      ? "the new version waits"
                           : waits((*shares)[0])                      ? "the old version waits"
                                                                      : "other threads do a part of the work";
-  return fmt::format("judged by real time, because {}{}{}", why, state.long_runs.note.empty() ? "" : "; ",
-                     state.long_runs.note);
+  return Note(Reason::real_time, fmt::format("judged by real time, because {}", why)) + state.long_runs.note;
 }
 
 }  // namespace harness

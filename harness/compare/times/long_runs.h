@@ -46,6 +46,6 @@ void switch_to_long_runs(PairedState& state, const gate::LongRunCheck& check);
 void conclude_long_runs(PairedState& state, const gate::Observations& seen);
 
 // Describes how the benchmark was measured, if that's unusual; else returns "".
-std::string method_note(const PairedState& state);
+Note method_note(const PairedState& state);
 
 }  // namespace harness

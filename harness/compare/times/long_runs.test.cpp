@@ -49,7 +49,7 @@ TEST_F(LongRuns, DecideIfTheyKeepDisagreeing) {
   const ComparisonResult result = gate();
   EXPECT_EQ(verdict(result, "added").verdict, "slower");
   EXPECT_NEAR(*verdict(result, "added").change, std::log(1.3), 0.01);
-  EXPECT_THAT(verdict(result, "added").note, HasSubstr("judged by the means of long runs"));
+  EXPECT_THAT(verdict(result, "added").note.text(), HasSubstr("judged by the means of long runs"));
   EXPECT_EQ(verdict(result, "removed").verdict, "faster");
   EXPECT_EQ(verdict(result, "put off").verdict, "slower");
   EXPECT_EQ(verdict(result, "cold").verdict, "same");
@@ -97,7 +97,7 @@ TEST_F(LongRuns, ASingleOutlierIsFollowedUpAndMentioned) {
                      {"b", [](std::size_t pair) { return std::pair(1e-3, pair == 0 ? 1.07e-3 : 1e-3); }}};
   const ComparisonResult result = gate();
   EXPECT_EQ(result.exits, std::vector{Exit::ok});
-  EXPECT_THAT(verdict(result, "a").note, HasSubstr("1 of 12 long runs showed up to +200.0 %"));
+  EXPECT_THAT(verdict(result, "a").note.text(), HasSubstr("1 of 12 long runs showed up to +200.0 %"));
   EXPECT_EQ(launcher_.plain_pairs["b"], 2u);
 }
 
@@ -143,7 +143,7 @@ TEST_F(LongRuns, ATimeLimitIsNotBlamedOnTheTolerance) {
   const ComparisonResult result = gate(28);
   for (const Verdict& v : result.verdicts) {
     if (v.pairs >= 24) continue;
-    EXPECT_THAT(v.note, testing::Not(HasSubstr("too noisy")));
+    EXPECT_THAT(v.note.text(), testing::Not(HasSubstr("too noisy")));
     ++cut_off;
   }
   EXPECT_GT(cut_off, 0u);
@@ -154,7 +154,7 @@ TEST_F(LongRuns, AlsoCheckTheResultOfACustomRule) {
   launcher_.plain = {{"a", scattered(1e-3, 2)}};
   const StoppingRule rule{.judge = [](std::span<const double> differences, std::size_t, bool) {
     const double d = differences.back();
-    return gate::Judgement{d < 0 ? gate::Call::faster : gate::Call::suspect, d, d, d, 0.01, 0, 0, ""};
+    return gate::Judgement{d < 0 ? gate::Call::faster : gate::Call::suspect, d, d, d, 0.01, 0, 0, {}};
   }};
   Tools tools{*store_, launcher_, listener_};
   const ComparisonResult result = harness::compare({}, sides_, tools, rule);

@@ -140,7 +140,7 @@ std::vector<Finding> add_noise_notes(std::span<TimeState> states, bool is_one_bu
   for (std::size_t i = 0; i < judged.size(); ++i) {
     const PairedTask& task = judged[i]->measured;
     judged[i]->remark = is_real_change[i] && !is_one_build
-                            ? "a real change, but within the tolerance"
+                            ? gate::small_change_note()
                             : gate::noise_note(judgements[i], batches_of(task, 0), batches_of(task, 1));
     if (const std::string note = gate::load_note(judgements[i], contrast_of(task)); !note.empty())
       judged[i]->steps.push_back(note);
@@ -241,11 +241,16 @@ void TimeComparison::begin_session(PairedStates states) {
     confirm.seed = context_.random() >> 1;
     confirmation_session_.emplace(tools.store, confirm);
   };
+  const auto replaced = [this](std::span<const Launch> pair) {
+    buffer_.replace(context_.session.id(), pair);
+    if (confirmation_session_) buffer_.replace(confirmation_session_->id(), pair);
+  };
   session_ = start_sampling(
       states, tools.launcher, context_.random, rule_,
       {.looked = [this, on_pair](const auto&... pair) { on_pair(context_.session.id(), pair...); },
        .rechecked = [this, on_pair](const auto&... pair) { on_pair(confirmation_session_->id(), pair...); },
-       .will_recheck = will_recheck});
+       .will_recheck = will_recheck,
+       .replaced = replaced});
 }
 
 // Measures until the first benchmark fails the gate, or else to the end.

@@ -51,18 +51,18 @@ bool SelfCheckState::has_planted_slowdown() const {
 gate::Evidence evidence_of(const PairedState& state) {
   const PairedTask& task = state.measured;
   if (!task.failure.empty() || task.pairs.empty()) return unmeasured(task.task, why_no_pairs(task));
-  std::string remark = method_note(state);
-  const auto add = [&](const std::string& more) { remark += (remark.empty() || more.empty() ? "" : "; ") + more; };
-  add(state.remark);
+  Note remark = method_note(state) + state.remark;
   for (const PairedTask* each : {&task, &state.long_runs.paired, &state.fresh}) {
     if (!each->failure.empty() || each->base_failure.empty()) continue;
     const bool is_once = each->crashes[0] + each->crashes[1] <= 1;
-    add((is_once ? "the old version failed once: " : "it fails now and then, also in the old version: ") +
-        each->base_failure);
+    const char* const how_often =
+        is_once ? "the old version failed once: " : "it fails now and then, also in the old version: ";
+    remark += {Reason::flaky, how_often + each->base_failure};
     break;
   }
   constexpr const char* unscaled = "it reports another amount of work, but wasn't edited, so its times aren't scaled";
-  for (const Finding& work : findings_of(changed_work_of(task))) add(task.task.has_equal_files ? unscaled : work.text);
+  for (const Finding& work : findings_of(changed_work_of(task)))
+    remark += {Reason::changed_work, task.task.has_equal_files ? unscaled : work.text};
   const std::optional<PooledPairs>& pooled = state.pooled;
   return {
       .contrast = pooled ? pooled->contrast : contrast_of(task),
@@ -70,6 +70,7 @@ gate::Evidence evidence_of(const PairedState& state) {
       .tolerance = state.tolerance.share,
       .pairing = task.task.pairing,
       .recheck = pooled ? std::nullopt : state.recheck,
+      .fresh = pooled ? gate::Contrast() : contrast_of(state.fresh),
       .remark = std::move(remark),
       .lacks_long_run = state.long_runs.is_needed || (state.long_runs.lacks_plain_pair && !is_confirmed_slower(state)),
       .long_run_contradiction = state.long_runs.contradiction,

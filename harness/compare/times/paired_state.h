@@ -30,7 +30,7 @@ struct LongRunState {
   bool is_skipped = false;         // The plain pair replaces them, unless something looks odd.
   bool is_isolated = false;        // Long pairs get processes of their own, even if the suite starts slowly.
   bool is_in_turn = false;         // They don't share a core, although the short ones do.
-  std::string note = {};           // their result, for the user
+  Note note = {};                  // their result
   std::string contradiction = {};  // why a slowdown of the short pairs isn't confirmed, if long pairs doubt it
   PairedTask replaced = {};        // the short pairs, once long ones have replaced them
   double replaced_change = 0;      // the median of their differences
@@ -59,7 +59,7 @@ class PairedState {
   bool is_slower_by_mean = false;
   std::size_t far_slower_pairs = 0;     // Time ran out, but so many pairs prove a slowdown; else 0.
   std::vector<std::string> steps = {};  // the steps that the rule took, in words
-  std::string remark = {};              // a note for the user
+  Note remark = {};
 
   explicit PairedState(PairedTask task = {}) : measured(std::move(task)) {}
 

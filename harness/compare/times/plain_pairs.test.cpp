@@ -59,7 +59,7 @@ TEST_F(PlainPairSessions, DecideIfNoOtherPairsShowTheSlowdown) {
   const ComparisonResult result = run_gate();
   EXPECT_EQ(verdict(result, "suite/parse/7").verdict, "slower");
   EXPECT_NEAR(verdict(result, "suite/parse/7").change.value_or(0), std::log(1.3), 0.01);
-  EXPECT_THAT(verdict(result, "suite/parse/7").note, testing::HasSubstr("judged by plain runs"));
+  EXPECT_THAT(verdict(result, "suite/parse/7").note.text(), testing::HasSubstr("judged by plain runs"));
   EXPECT_EQ(verdict(result, "suite/parse/3").verdict, "slower") << "although it's faster alone";
 }
 
@@ -67,7 +67,7 @@ TEST_F(PlainPairSessions, OneThatWasDisturbedChangesNothing) {
   add_benchmarks(3);
   launcher_.in_suite_order["suite/parse/1"] = [](std::size_t pair) { return scattered(1e-3, pair == 0 ? 3 : 1)(pair); };
   const ComparisonResult result = run_gate();
-  for (const Verdict& row : result.verdicts) EXPECT_EQ(row.verdict, "same") << row.note;
+  for (const Verdict& row : result.verdicts) EXPECT_EQ(row.verdict, "same") << row.note.text();
 }
 
 TEST_F(PlainPairSessions, FollowUpACostInSomeOfThem) {

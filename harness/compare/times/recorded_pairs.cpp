@@ -154,10 +154,10 @@ ComparisonResult judge_recorded(const std::vector<Launch>& launches, const std::
                   : gate::Evidence{.contrast = {rounds->series, {}, {}}, .obstacle = why_unpaired(*rounds)};
     result.verdicts.push_back(gate::decide(evidence, policy, today()));
     if (!is_paired || evidence.recheck || !gate::needs_confirmation(evidence.judged)) continue;
-    result.findings.push_back(notices::unconfirmed(rounds->series.benchmark, result.verdicts.back().note));
+    result.findings.push_back(notices::unconfirmed(rounds->series.benchmark, result.verdicts.back().note.text()));
   }
   result.exits = exits_for(result.verdicts, false, true);
-  return result;
+  return with_conclusion(std::move(result));
 }
 
 }  // namespace harness

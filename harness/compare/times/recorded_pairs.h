@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/compare/comparison_result.h"
 #include "harness/config/filter.h"
 #include "harness/gate/contrast.h"
+#include "harness/model/comparison_result.h"
 
 namespace harness {
 

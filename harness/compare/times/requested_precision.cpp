@@ -2,7 +2,6 @@
 
 #include "harness/model/notices.h"
 #include "harness/stats/contrast.h"
-#include "harness/stats/summary.h"
 #include "harness/text/plural.h"
 
 namespace harness {
@@ -26,8 +25,7 @@ std::optional<Finding> apply_precision(double precision, std::span<const gate::E
       verdict.change = precise.estimate;
       verdict.hi = precise.hi;
       verdict.error = precise.error;
-      verdict.base_median = stats::median(evidence[i].contrast.base);
-      verdict.head_median = stats::median(evidence[i].contrast.head);
+      gate::set_deciding_pairs(evidence[i].contrast, verdict);
     }
     const double excess = 0.5 * (*verdict.hi - *verdict.lo) /
                           stats::tolerance_on_scale(precision, verdict.series.kind, verdict.base_median.value_or(0));

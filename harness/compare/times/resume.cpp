@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <tuple>
 
 #include "harness/compare/times/paired_state.h"
@@ -32,18 +31,20 @@ void restore_pairs(Store& store, std::int64_t session, PairedStates states) {
   using Key = std::tuple<std::string, std::string, std::string>;  // lane, impl, benchmark
   std::map<Key, std::map<std::int64_t, std::array<std::optional<Launch>, 2>>> rounds;
   // Plain runs that replaced short batches can't be mixed with new short ones, so such benchmarks start over.
-  std::set<Key> had_long_run, restarted;
+  std::map<Key, std::vector<Launch>> restarted;
   for (Launch& launch : store.launches(session)) {
     const bool is_pair = launch.mode == Mode::time && launch.side != Side::solo;  // excludes instruction counts
     if (!is_pair || launch.benchmarks.size() != 1) continue;
     const Key key{launch.lane, launch.impl, launch.benchmarks[0]};
-    if (launch.aside == Aside::apart) had_long_run.insert(key);
+    if (launch.aside == Aside::replaced) restarted[key].push_back(launch);
     if (!launch.failure.empty()) continue;
-    if (launch.round == 0 && had_long_run.contains(key)) restarted.insert(key);
     const bool is_head = launch.side == Side::head;
     rounds[key][launch.round][is_head] = std::move(launch);
   }
-  for (const Key& key : restarted) rounds.erase(key);
+  for (const auto& [key, launches] : restarted) {
+    rounds.erase(key);
+    store.replace_pairs(session, launches);
+  }
   for (PairedState* state : states) {
     Task& task = state->measured.task;
     for (auto& [round, pair] : rounds[{task.base_arm->listing.lane, task.base.impl, task.base.name}]) {

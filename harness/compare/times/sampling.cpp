@@ -240,7 +240,8 @@ class Runner final : public PairSampler {
     if (step.phase == gate::Phase::switching_to_long) {
       state.steps.push_back(step_text(state, step));
       switch_to_long_runs(state, gate::check_long_runs(seen));
-      // The store drops a benchmark's earlier pairs when its rounds start again.
+      const PairedTask& replaced = state.long_runs.replaced;
+      if (events_.replaced && !replaced.pairs.empty()) events_.replaced(replaced.pairs.front());
       reports_[&state].round = 0;
       for (const auto& pair : state.measured.pairs) {
         if (!state.metric_series()) report(state, state.measured, pair);
@@ -298,7 +299,7 @@ class Runner final : public PairSampler {
       if (seen.may_get_quieter && seen.pairs >= seen.first_look && !rule_.custom_test &&
           gate::pairs_for_test(seen) > seen.pairs &&
           state->judged.judgement.spread * gate::hopeless_ratio > state->judged.tolerance && !seen.is_too_imprecise)
-        state->judged.judgement.note = fmt::format("time ran out after {} pairs; allow more time", seen.pairs);
+        state->judged.judgement.note = time_ran_out(fmt::format("time ran out after {} pairs", seen.pairs));
       if (!rule_.custom_test) note_if_far_slower(*state);
     }
   }

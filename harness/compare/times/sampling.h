@@ -40,6 +40,8 @@ struct SamplingEvents {
   // Called before the first new pairs of these benchmarks. Large changes don't wait for the others, so it may be called
   // several times.
   std::function<void(PairedStates)> will_recheck = {};
+  // Called when a benchmark's pairs so far stop counting, with one of them.
+  std::function<void(std::span<const Launch> pair)> replaced = {};
 };
 
 // A session that returns to its caller at each slowdown.

@@ -158,7 +158,7 @@ std::vector<Finding> check_server(gate::Evidence& evidence, const PairedTask& me
   const std::string load = task.head.name.substr(0, task.head.name.rfind('/'));
   std::vector<Finding> findings = setup_findings(measured, load);
   if (task.base.clock != wall_clock) {
-    evidence.remark += (evidence.remark.empty() ? "" : "; ") + peak_memory_note(measured);
+    evidence.remark += {Reason::memory, peak_memory_note(measured)};
   } else if (const auto shares = server_metric(measured, 1, server_metrics::load_cpu_share);
              !shares.empty() && stats::median(shares) > bottleneck_cpu_fraction && !task.is_plain) {
     findings.push_back(load_is_bottleneck(task.head.name, 100 * std::min(1.0, stats::median(shares))));

@@ -68,7 +68,7 @@ std::string checked_server_verdict(const ScriptedServer& base, const ScriptedSer
   for (const Finding& finding : check_server(evidence, state.measured, policy)) codes += " " + finding.code;
   for (const Task& first_load : first_loads_to_measure(std::span(&state, 1))) codes += " and " + first_load.base.name;
   const Verdict verdict = gate::decide(evidence, policy, today());
-  return verdict.verdict.text() + codes + ": " + verdict.note;
+  return verdict.verdict.text() + codes + ": " + verdict.note.text();
 }
 
 TEST(ServerChecks, ShowThePeakMemory) {

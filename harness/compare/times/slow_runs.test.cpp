@@ -34,7 +34,7 @@ TEST_F(SlowRunSessions, AreJudgedByTheMean) {
   EXPECT_EQ(row.verdict, "slower");
   EXPECT_NEAR(std::exp(row.change.value_or(0)), 3.25, 0.25);
   EXPECT_NEAR(row.head_median.value_or(0) / row.base_median.value_or(1), std::exp(row.change.value_or(0)), 1e-9);
-  EXPECT_THAT(row.note, testing::HasSubstr("judged by the mean"));
+  EXPECT_THAT(row.note.text(), testing::HasSubstr("judged by the mean"));
 }
 
 TEST_F(SlowRunSessions, CountEvenIfMostRunsAreFaster) {

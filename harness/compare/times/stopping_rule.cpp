@@ -81,13 +81,13 @@ StoppingRule rule_of_fixed_pairs(std::size_t pairs, double tolerance) {
     constexpr double error = 0.025;
     const auto [lo, middle, hi] = stats::signed_rank_interval(differences, error);
     const gate::Call call = std::max(-lo, hi) <= std::log1p(tolerance) ? gate::Call::same : gate::Call::unsure;
-    return gate::Judgement{call, lo, middle, hi, error, stats::robust_spread(differences), 0, ""};
+    return gate::Judgement{call, lo, middle, hi, error, stats::robust_spread(differences), 0, {}};
   };
   return {.judge = estimate, .fewest_pairs = pairs, .tolerance = tolerance};
 }
 
 void run_by_rule(PairedStates states, Launcher& launcher, Random& random, const StoppingRule& rule, Deadline deadline,
-                 const PairEvent& on_progress) {
+                 const SamplingEvents& events) {
   const std::size_t cores = launcher.places().size();
   const auto test = [&](PairedState& state, bool final) {
     const PairedTask& task = state.measured;
@@ -112,8 +112,7 @@ void run_by_rule(PairedStates states, Launcher& launcher, Random& random, const 
   for (PairedState* state : states)
     state->plan.usual_pairs = state->measured.task.seen ? 1 : expected_pairs(rule.fewest_pairs, rule);
   const double limit_s = deadline == Deadline::max() ? SamplingRule().time_limit_s : seconds_until(launcher, deadline);
-  sample_until_decided(states, launcher, random, {.time_limit_s = limit_s, .custom_test = test},
-                       {.looked = on_progress});
+  sample_until_decided(states, launcher, random, {.time_limit_s = limit_s, .custom_test = test}, events);
 }
 
 PairedResults compare_by_rule(std::vector<Task> tasks, const ComparisonContext& context, const StoppingRule& rule,
@@ -128,10 +127,12 @@ PairedResults compare_by_rule(std::vector<Task> tasks, const ComparisonContext& 
     tools.launcher.will_take(left_s);
     tools.listener.show(done, left_s, task.name());
   };
+  const auto replaced = [&](std::span<const Launch> pair) { buffer.replace(context.session.id(), pair); };
   Deferred final_flush;
   final_flush.set([&] { buffer.store(); });
   const auto measure = [&](PairedStates states, double seconds) {
-    run_by_rule(states, tools.launcher, context.random, rule, after(tools.launcher, seconds), on_progress);
+    run_by_rule(states, tools.launcher, context.random, rule, after(tools.launcher, seconds),
+                {.looked = on_progress, .replaced = replaced});
     buffer.store();
   };
   finishing(final_flush, [&] {

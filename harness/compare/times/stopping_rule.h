@@ -6,9 +6,10 @@
 #include <functional>
 #include <span>
 
-#include "harness/compare/comparison_result.h"
 #include "harness/compare/times/paired_measurement.h"
+#include "harness/compare/times/sampling.h"
 #include "harness/gate/judge.h"
+#include "harness/model/comparison_result.h"
 
 namespace harness {
 
@@ -29,7 +30,7 @@ StoppingRule rule_of_fixed_pairs(std::size_t pairs, double tolerance);
 
 // Takes pairs until the rule has decided every benchmark, or until the deadline.
 void run_by_rule(PairedStates states, Launcher& launcher, Random& random, const StoppingRule& rule, Deadline deadline,
-                 const PairEvent& on_progress = {});
+                 const SamplingEvents& events = {});
 
 PairedResults compare_by_rule(std::vector<Task> tasks, const ComparisonContext& context, const StoppingRule& rule,
                               const TimeLimit& limit, PlainPairScope scope = {});

@@ -47,7 +47,7 @@ TEST_F(Sweeps, OneOutlierLeavesNoDoubtEvenIfPairsAreExpensive) {
   launcher_.takes_s = 0.6;
   for (const std::string name : {"a", "b", "c", "d"})
     launcher_.benchmarks[name] = [](std::size_t pair) { return scattered(1e-3, pair == 1 ? 0.87 : 1)(pair); };
-  for (const Verdict& row : run_gate().verdicts) EXPECT_EQ(row.verdict, "same") << row.note;
+  for (const Verdict& row : run_gate().verdicts) EXPECT_EQ(row.verdict, "same") << row.note.text();
 }
 
 TEST_F(Sweeps, EachBenchmarkGetsALongPairHoweverManyThereAre) {

@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "harness/store/earlier_results.h"
 #include "harness/store/ids.h"
 #include "harness/store/shared/copy_format.h"
 #include "harness/store/shared/id_map.h"
@@ -202,6 +203,7 @@ class Download {
                    if (id == 0) {
                      id = insert(table, row, 1);
                    } else {
+                     file_.run("UPDATE session SET outcome = '' WHERE id = ?", id);  // An older server has none.
                      update(table, row, 1, id);
                      delete_parts(id);
                    }
@@ -278,8 +280,10 @@ TransferResult download(const std::string& address, const std::string& path, Fil
       for (const char* kind : kinds_sent) {
         for (const UploadState::Item& item : upload_state.waiting(kind)) waiting[kind].insert(item.id);
       }
-      const std::vector<SharedTable> tables = shared_tables(file);
+      const std::vector<SharedTable> tables =
+          store.has_older_schema ? with_columns_of(server, shared_tables(file)) : shared_tables(file);
       result = Download(path, file, server, tables, waiting["session"]).download_since(since_revision);
+      complete_earlier_results(file);
       // Mark the downloaded items as uploaded. Items that were already waiting still have to be sent.
       for (const char* kind : kinds_sent) {
         std::vector<UploadState::Item> downloaded = upload_state.waiting(kind);

@@ -13,11 +13,14 @@ namespace harness {
 struct StoreOnServer {
   std::string id;  // "" if the server has no store
   std::int64_t revision = 0;
+  bool has_older_schema = false;
 };
 
-// Reads the server's store. Throws Error(store) if its schema version differs from ours.
+// Reads the server's store. Throws Error(store) if its schema is newer than ours.
 StoreOnServer store_on(Server& server);
-// Like store_on(), but creates the tables if there are none. If several clients race, only one creates them.
+// Like store_on(), but creates the tables, or migrates older ones. If several clients race, only one does that.
 StoreOnServer make_store(Server& server, const std::vector<SharedTable>& tables);
+// Removes the columns that the server lacks, so that an older one can be read as it is.
+std::vector<SharedTable> with_columns_of(Server& server, std::vector<SharedTable> tables);
 
 }  // namespace harness

@@ -56,6 +56,11 @@ std::string type_name(Type type) {
   return "";
 }
 
+std::string definition_of(const SharedColumn& c) {
+  return fmt::format("\"{}\" {}{}{}", c.name, type_name(c.type), c.is_required ? " NOT NULL" : "",
+                     c.default_value.empty() ? "" : " DEFAULT " + c.default_value);
+}
+
 std::string quoted_names(const std::vector<std::string>& names) {
   return fmt::format("\"{}\"", fmt::join(names, "\", \""));
 }
@@ -90,12 +95,13 @@ std::vector<SharedTable> shared_tables(Connection& file) {
         file.query("SELECT \"from\", \"table\" FROM pragma_foreign_key_list(?)", table.name);
     while (foreign_keys.executeStep())
       referenced_tables[text(foreign_keys.getColumn(0))] = text(foreign_keys.getColumn(1));
-    SQLite::Statement& row = file.query("SELECT name, type, \"notnull\" FROM pragma_table_info(?)", table.name);
+    SQLite::Statement& row =
+        file.query("SELECT name, type, \"notnull\", dflt_value FROM pragma_table_info(?)", table.name);
     while (row.executeStep()) {
       const std::string name = text(row.getColumn(0));
       if (name == "id") continue;
-      table.columns.push_back(
-          {name, types.at(text(row.getColumn(1))), row.getColumn(2).getInt() != 0, referenced_tables[name]});
+      table.columns.push_back({name, types.at(text(row.getColumn(1))), row.getColumn(2).getInt() != 0,
+                               referenced_tables[name], text(row.getColumn(3))});
     }
   }
   return tables;
@@ -115,12 +121,15 @@ std::string create_tables_sql(const std::vector<SharedTable>& tables) {
     if (has_id) sql += "id bigint NOT NULL, ";
     if (table.kind != Kind::part) sql += "revision bigint NOT NULL, place bigint NOT NULL, ";
     if (table.name == "sample") sql += "session bigint NOT NULL, ";
-    for (const SharedColumn& c : table.columns)
-      sql += fmt::format("\"{}\" {}{}, ", c.name, type_name(c.type), c.is_required ? " NOT NULL" : "");
+    for (const SharedColumn& c : table.columns) sql += definition_of(c) + ", ";
     sql += fmt::format("PRIMARY KEY ({}));", table.kind == Kind::thing ? "id" : quoted_names(table.key));
     if (table.kind != Kind::part) sql += fmt::format("CREATE INDEX ON {}(revision, place);", table.name);
   }
   return sql;
+}
+
+std::string add_column_sql(const SharedTable& table, const SharedColumn& column) {
+  return fmt::format("ALTER TABLE {} ADD COLUMN {}", table.name, definition_of(column));
 }
 
 }  // namespace harness

@@ -19,7 +19,8 @@ struct SharedColumn {
   std::string name;
   enum class Type { integer, real, text, values } type;
   bool is_required;
-  std::string refers_to;  // the table that this foreign key refers to, or ""
+  std::string refers_to;      // the table that this foreign key refers to, or ""
+  std::string default_value;  // as SQL, or ""
 };
 
 struct SharedTable {
@@ -45,6 +46,9 @@ std::vector<SharedTable> shared_tables(Connection& file);
 
 // Returns the statements that create the tables on a server.
 std::string create_tables_sql(const std::vector<SharedTable>& tables);
+
+// Returns the statement that adds the column to the table on a server.
+std::string add_column_sql(const SharedTable& table, const SharedColumn& column);
 
 // An SQL expression over a row of `session` that changes whenever a finished session changes. It's valid in both SQLite
 // and PostgreSQL.

@@ -26,7 +26,7 @@ void run_planted_session(const Task& task, Launcher& launcher, Random& random, P
   sample_until_decided(pointers_to(states), launcher, random, {.policy = policy});
   PairedTask& measured = states[0].measured;
   const Verdict verdict = gate::decide(evidence_of(states[0]), policy, today());
-  if (verdict.verdict == VerdictKind::failed) throw Error(Exit::benchmark, task.base.name + ": " + verdict.note);
+  if (verdict.verdict == VerdictKind::failed) throw Error(Exit::benchmark, task.base.name + ": " + verdict.note.text());
   row.pairs.push_back(measured.pairs.size());
   ++row.sessions;
   row.slower += verdict.verdict == VerdictKind::slower;
