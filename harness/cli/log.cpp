@@ -76,7 +76,8 @@ std::string next_step(std::vector<Session> sessions, Store& store) {
     return std::ranges::count(own, s.id, &Session::id) == 0;
   });
   const auto newest = std::find_if(sessions.rbegin(), sessions.rend(), [](const Session& s) {
-    return s.base && s.head && (s.kind == SessionKind::gate || s.kind == SessionKind::ab);
+    const bool is_whole_gate = s.kind == SessionKind::gate && !s.parent;  // Its comparison with the release has one.
+    return s.base && s.head && (is_whole_gate || s.kind == SessionKind::ab);
   });
   if (newest == sessions.rend() || search_record_in(store.findings(newest->parent.value_or(newest->id)))) return "";
   const ComparisonResult compared = store.load(*newest);

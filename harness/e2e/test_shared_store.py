@@ -304,15 +304,45 @@ def test_a_unit_mismatch_blocks_neither_other_uploads_nor_commands(server, datab
     assert result.returncode == 0 and "move that file away" in result.stderr and str(copy) in result.stderr
 
 
-@pytest.mark.parametrize("schema, advice", [(1, "After an update"), (999, "use a newer")])
-def test_another_schema_is_refused(server, database, tmp_path, schema, advice):
+def downgrade_to_schema_8(server, database):
+    added = re.findall(r"^ALTER TABLE (\w+) ADD COLUMN (\w+)", (ROOT / "harness/store/schema/9.sql").read_text(), re.MULTILINE)
+    server.query(database, "".join(f"ALTER TABLE swarmperf.{table} DROP {column};" for table, column in added) + "UPDATE swarmperf.store SET schema = 8")
+
+
+def test_an_older_server_is_read_as_it_is_and_migrated_by_its_owner(server, database, project, tmp_path):
+    address, guest = server.address(database), f"{database}_guest"
+    base = scripted.commit(project, {"parse": 1000, "write": 500})
+    scripted.commit(project, {"parse": 1500, "write": 500})
+    project.environment["SWARMPERF_DB"] = address
+    assert project.call("gate", "--base", base, "--no-cause").code == 1
+
+    def verdicts(machine):
+        checked_output(call("log", "--db", address.replace("tester", guest), cache=tmp_path / machine))
+        copy, = (tmp_path / machine / "databases").glob("*.db")
+        return rows(copy, "SELECT verdict, change, note, base_values, head_values, differences FROM verdict ORDER BY id")
+
+    server.query(database, f"CREATE ROLE {guest} LOGIN PASSWORD '{PASSWORD}'; GRANT ALL ON SCHEMA swarmperf TO {guest}; "
+                 f"GRANT ALL ON ALL TABLES IN SCHEMA swarmperf TO {guest}")
+    measured = verdicts("first")
+    assert {row[0] for row in measured} == {"slower", "same"} and all(row[-1] for row in measured)
+    downgrade_to_schema_8(server, database)
+    assert verdicts("before") == measured
+    kept = call("import", run_file(tmp_path / "a.json", 1, [100, 101]), "--db", address.replace("tester", guest), cache=tmp_path / "before")
+    assert kept.returncode == 0 and "as the role tester" in kept.stderr and "kept on this machine" in kept.stderr
+    checked_output(call("import", run_file(tmp_path / "b.json", 2, [90, 91]), "--db", address, cache=tmp_path / "owner"))
+    assert server.query(database, "SELECT schema FROM swarmperf.store") == "9"
+    assert "sent 1 session" in checked_output(call("db", "push", "--db", address.replace("tester", guest), cache=tmp_path / "before"))
+    assert verdicts("after") == measured
+
+
+def test_a_newer_schema_is_refused(server, database, tmp_path):
     address, file = server.address(database), run_file(tmp_path / "run.json", 1, [100, 101])
     checked_output(call("import", file, "--label", "first", "--db", address, cache=tmp_path))
-    server.query(database, f"UPDATE swarmperf.store SET schema = {schema}")
+    server.query(database, "UPDATE swarmperf.store SET schema = 999")
     kept = call("import", run_file(file, 2, [90, 91]), "--db", address, cache=tmp_path)
-    assert kept.returncode == 0 and advice in kept.stderr and "kept on this machine" in kept.stderr
+    assert kept.returncode == 0 and "use a newer" in kept.stderr and "kept on this machine" in kept.stderr
     refused = call("log", "--db", address, cache=tmp_path / "new")
-    assert refused.returncode == 7 and advice in refused.stderr and len(refused.stderr.splitlines()) == 1
+    assert refused.returncode == 7 and "use a newer" in refused.stderr and len(refused.stderr.splitlines()) == 1
     assert server.query(database, "SELECT count(*) FROM swarmperf.session") == "1"
 
 

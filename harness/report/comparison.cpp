@@ -78,6 +78,7 @@ json result_of(const Verdict& v, const ReportData& report) {
   const bool is_percent = is_in_percent(v.series, base),
              is_changed = shown == Shown::slower || shown == Shown::faster || shown == Shown::acknowledged;
   const RowValues values = row_values(v, "", true);
+  const auto shown_note = [&](bool explains) { return visible(with_shown_notes({v}, explains, true)[0].note.text()); };
   json out = named(v.series, report);
   out.update({{"word", is_repaired(v)                 ? repaired_word
                        : shown == Shown::acknowledged ? "accepted"
@@ -90,8 +91,8 @@ json result_of(const Verdict& v, const ReportData& report) {
               {"before", values.base.text()},
               {"after", values.head.text()},
               {"count", v.values.base.empty() ? v.pairs : std::ssize(v.values.base)},
-              {"note", visible(v.note.text())},
-              {"remark", visible(row_remark(v).text())},
+              {"note", shown_note(true)},
+              {"remark", shown_note(false)},
               {"unit", is_percent             ? " %"
                        : v.series.unit == "1" ? ""
                                               : " " + visible(v.series.unit)},
@@ -109,14 +110,15 @@ json result_of(const Verdict& v, const ReportData& report) {
 
 void add_pairs(const Verdict& v, json& out) {
   const auto& [base, head, differences] = v.values;
-  if (!v.series.primary || v.series.mode != Mode::time || differences.empty() || !v.base_median) return;
+  std::vector<double> all_values = base;
+  all_values.insert(all_values.end(), head.begin(), head.end());
+  const bool can_be_drawn = std::ranges::all_of(all_values, [](double value) { return std::isfinite(value); });
+  if (v.series.mode != Mode::time || differences.empty() || !v.base_median || !can_be_drawn) return;
   for (const double difference : differences) {
     const double displayed_change = chart_value(difference, v.series, *v.base_median);
     if (std::isfinite(displayed_change))
       out["pairs"].push_back(rounded(displayed_change));  // a rise from 0 has no percentage
   }
-  std::vector<double> all_values = base;
-  all_values.insert(all_values.end(), head.begin(), head.end());
   const FixedPoint encoder(all_values, shown_unit(v.series));
   json launches = {{"before", encoder.all(base)}, {"after", encoder.all(head)}};
   encoder.describe(launches);
@@ -188,6 +190,7 @@ void add_comparison(const ReportData& report, json& page) {
     for (const Verdict& v : worst_first(since.verdicts)) {
       if (shown_as(v) != Shown::slower) continue;  // the others add nothing to the comparison with base
       json result = result_of(v, report);
+      add_pairs(v, result);
       result["about"] = result["about"].get<std::string>() + (result["about"] == "" ? "" : ", ") + "since " +
                         visible(since.base.label);
       results.insert(std::find_if(results.begin(), results.end(), [](const json& r) { return r["tone"] != worse; }),

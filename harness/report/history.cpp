@@ -413,8 +413,9 @@ void add_history(const ReportData& report, json& page) {
       const auto position = positions.find(machine_independent_key(current.history->stored.series));
       if (position == positions.end()) continue;
       for (json& change : page["benchmarks"][position->second]["changes"]) {
-        if (change.contains("suspects") && change["at"] == axis.position(current.session).value_or(SIZE_MAX))
-          change["suspects"] = suspects_of(section.name, block, report);
+        if (change["at"] != axis.position(current.session).value_or(SIZE_MAX)) continue;
+        change["is_accepted"] = block.is_accepted;
+        if (change.contains("suspects")) change["suspects"] = suspects_of(section.name, block, report);
       }
       if (owner.empty()) owner = current.owner;
       const std::string current_size = change_size_text(current, current.size),

@@ -12,7 +12,6 @@
 #include "harness/model/noisy.h"
 #include "harness/model/uncompared.h"
 #include "harness/stats/contrast.h"
-#include "harness/text/allocation_text.h"
 #include "harness/text/effect_text.h"
 #include "harness/text/log_detection.h"
 #include "harness/text/metric_direction.h"
@@ -43,23 +42,6 @@ Direction direction_of_row(const Verdict& v) {
 std::string padded_word(Shown word, std::size_t columns) {
   const std::string text = verdict_word(word);
   return text + std::string(std::max(columns, width(text)) - width(text), ' ') + "  ";
-}
-
-// Replaces each note with what the row shows. A benchmark's change of allocations goes first, since nothing else shows
-// it, except in a row without a result, whose remark is the reason for that.
-std::vector<Verdict> with_shown_notes(std::vector<Verdict> verdicts, bool explains) {
-  std::set<std::pair<std::string, std::string>> with_allocations;  // benchmark and platform
-  for (Verdict& v : verdicts) {
-    if (!explains) v.note = row_remark(v);
-    if (!v.allocations || !with_allocations.emplace(v.series.benchmark, v.series.lane).second) continue;
-    const Note allocations(Reason::memory, "allocations " + allocation_text(*v.allocations, utf8_locale()));
-    if (explains) {
-      v.note = allocations + v.note;
-    } else if (v.verdict != VerdictKind::failed) {
-      v.note = v.base_median ? allocations : v.note + allocations;
-    }
-  }
-  return verdicts;
 }
 
 // Returns whether an unsure benchmark hints at a change. Without an interval, its estimate has to be a slowdown.
@@ -148,7 +130,7 @@ bool has_several_results_per_benchmark(const std::vector<Verdict>& verdicts) {
 }
 
 std::string verdict_table(const ComparisonResult& result, const std::vector<Verdict>& worst_first, bool explains) {
-  const std::vector<Verdict> verdicts = with_shown_notes(worst_first, explains);
+  const std::vector<Verdict> verdicts = with_shown_notes(worst_first, explains, utf8_locale());
   const FoldedRows folded(result, verdicts, explains);
   std::vector<std::vector<std::string>> rows;
   std::string note_above;

@@ -114,23 +114,16 @@ std::string largest_unconfirmed_text(std::span<const Verdict> verdicts) {
 
 // Counts the benchmarks with each verdict: "1 slower", "2 faster", "2 same".
 std::vector<std::string> verdict_count_texts(std::span<const Verdict> verdicts, std::optional<Shown> without = {}) {
-  // A benchmark that's slower doesn't also count as the same because it leaks no more than before.
-  const Names others = names_of(verdicts, [](const Verdict& v) { return shown_as(v) != Shown::same; });
-  const Names with_metrics = names_of(verdicts, [](const Verdict& v) { return has_own_words(v.series); });
-  std::vector<Verdict> counted(verdicts.begin(), verdicts.end());
-  std::erase_if(counted, [&](const Verdict& v) {
-    return shown_as(v) == Shown::same && others.contains(v.series.benchmark) &&
-           with_metrics.contains(v.series.benchmark);
-  });
   std::vector<std::string> counts;
   for (const Shown word : {Shown::slower, Shown::acknowledged, Shown::failed, Shown::missing, Shown::incomparable,
                            Shown::faster, Shown::same, Shown::unsure, Shown::added, Shown::skipped}) {
-    const std::size_t matching = count_shown_as(counted, word);
+    const auto matching =
+        std::ranges::count_if(verdicts, [&](const Verdict& v) { return shown_as(v) == word && !is_repaired(v); });
     if (matching > 0 && word != without)
       counts.push_back(fmt::format("{} {}", matching, word == Shown::acknowledged ? "accepted" : text_of(word)));
   }
-  if (const Names repaired = names_of(verdicts, is_repaired); !repaired.empty())
-    counts.push_back(fmt::format("{} {}", repaired.size(), repaired_word));
+  if (const auto repaired = std::ranges::count_if(verdicts, is_repaired); repaired > 0)
+    counts.push_back(fmt::format("{} {}", repaired, repaired_word));
   return counts;
 }
 
@@ -480,6 +473,8 @@ std::string grounds(std::span<const Verdict> verdicts) {
   const std::vector<std::string> counts = verdict_count_texts(verdicts);
   const bool is_in_headline = counts.size() == 1 || is_only_faster(verdicts);
   std::string text = is_in_headline ? "" : fmt::format("{}. ", fmt::join(counts, ", "));
+  if (!is_in_headline && names_of(verdicts, [](const Verdict&) { return true; }).size() < verdicts.size())
+    text = fmt::format("{} results: {}", verdicts.size(), text);
   text += is_timed ? "Measured side by side" : "Counted, not timed";
   if (is_exact && is_timed) {
     text += judged.size() == 1 ? "; the number is exact." : "; the numbers are exact.";

@@ -49,7 +49,7 @@ std::string before_after(const Verdict& v) {
 }
 
 std::string change_of(const Verdict& v) {
-  return v.change ? markdown_text(change_text(*v.change, v), name_characters) : "-";
+  return v.change && !runs_unchanged_code(v) ? markdown_text(change_text(*v.change, v), name_characters) : "-";
 }
 
 // What somebody wants to see before merging: few columns, because a phone shows no more of a table.
@@ -115,7 +115,7 @@ std::string row(const Verdict& v) {
                      is_repaired(v) ? repaired_row_word : in_words_of(v.series, verdict_word(shown_as(v), true)),
                      name_of(v), code(v.series.lane), markdown_text(values.base.text(), name_characters),
                      markdown_text(values.head.text(), name_characters), change_of(v),
-                     markdown_text(range_text(v), name_characters), pairs_text(v),
+                     runs_unchanged_code(v) ? "" : markdown_text(range_text(v), name_characters), pairs_text(v),
                      markdown_text(v.note.text(), note_characters));
 }
 

@@ -2,8 +2,11 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
+#include <utility>
 #include <vector>
 
+#include "harness/text/allocation_text.h"
 #include "harness/text/text.h"
 
 namespace harness {
@@ -17,8 +20,8 @@ bool exceeds_tolerance(const Verdict& v) {
   return change_value(largest, v.series) > v.tolerance * scale;
 }
 
-}  // namespace
-
+// Returns the note's first remark, which is the most important one, or nothing if the row is clear without it. A row
+// without a result keeps all remarks, since they're the reason. That a benchmark was edited is left to a finding.
 Note row_remark(const Verdict& v) {
   constexpr std::size_t max_columns = 90;
   const bool has_result = v.base_median && v.verdict != VerdictKind::failed;
@@ -29,6 +32,23 @@ Note row_remark(const Verdict& v) {
   const Remark& first = note.remarks.front();
   const std::vector<std::string> lines = wrapped(first.text, max_columns);
   return lines.empty() ? Note() : Note(first.reason, lines[0] + (lines.size() > 1 ? " ..." : ""));
+}
+
+}  // namespace
+
+std::vector<Verdict> with_shown_notes(std::vector<Verdict> verdicts, bool explains, bool utf8) {
+  std::set<std::pair<std::string, std::string>> with_allocations;  // benchmark and platform
+  for (Verdict& v : verdicts) {
+    if (!explains) v.note = row_remark(v);
+    if (!v.allocations || !with_allocations.emplace(v.series.benchmark, v.series.lane).second) continue;
+    const Note allocations(Reason::memory, "allocations " + allocation_text(*v.allocations, utf8));
+    if (explains) {
+      v.note = allocations + v.note;
+    } else if (v.verdict != VerdictKind::failed) {
+      v.note = v.base_median ? allocations : v.note + allocations;
+    }
+  }
+  return verdicts;
 }
 
 }  // namespace harness

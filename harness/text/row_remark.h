@@ -1,14 +1,14 @@
 // Shortens the note of a verdict to what a row of a table shows. `--explain` and JSON have the whole note.
 #pragma once
 
-#include <string>
+#include <vector>
 
 #include "harness/model/model.h"
 
 namespace harness {
 
-// Returns the note's first remark, which is the most important one, or nothing if the row is clear without it. A row
-// without a result keeps all remarks, since they're the reason. That a benchmark was edited is left to a finding.
-Note row_remark(const Verdict& verdict);
+// Replaces each note with one remark at most, or with `explains` keeps all. A benchmark's change of allocations goes
+// first, since nothing else shows it, except in a row without a result, whose remark is the reason for that.
+std::vector<Verdict> with_shown_notes(std::vector<Verdict> verdicts, bool explains, bool utf8);
 
 }  // namespace harness

@@ -6,7 +6,10 @@ function allResults() {
   const next = facts.steps?.length ? facts.steps : (others.find(({word}) => word === "slower") || others[0])?.steps;
   const remarks = [scale && make("p.legend", stripLegend(facts.chance)), common && make("p.legend", "… is ", make("span.name", common)),
     facts.sides?.url && make("p", link("What changed in the code", facts.sides.url))];
-  const unchanged = !isShort && calm.length > 0 && part("same", `No change in ${counted(calm.length, "benchmark")}`, "",
+  const count = (wanted) => calm.filter(({word}) => word === wanted).length;
+  const uncompared = ["new", "skipped"].filter(count).map((word) => `${count(word)} ${word}`).join(", ");
+  const calmTitle = count("same") > 0 ? `No change in ${counted(count("same"), "benchmark")}` : "Not compared";
+  const unchanged = !isShort && calm.length > 0 && part("same", calmTitle, uncompared,
     () => [pairsTable(calm, scale, "Without a change"), !first.length && remarks], !first.length);
   if (!first.length) return [searchOrAccept(next, "accept"), unchanged];
   // Benchmarks with the same line share one card.
@@ -51,7 +54,7 @@ function oneResult(one) {
     return make("svg.strip", {width, height: 76, viewBox: `0 0 ${width} 76`}, strip(one, scale, width, 56), axis);
   };
   return [
-    make("p", make(`b.${one.tone}`, one.sign, " ", one.text ? `It ${one.text}` : one.word),
+    make("p", one.about && `${one.about}: `, make(`b.${one.tone}`, one.sign, " ", one.text ? `It ${one.text}` : one.word),
       one.interval && ` (${one.change}, ${chance}${one.interval})`, one.note && `, ${one.note}`),
     scale && figure({address: one.id, title: `${name}: ${one.change}`, says: `${one.change} (${one.interval})`, legend: stripLegend(facts.chance), height: 76}, draw),
     one.launches && figure({address: one.id, title: `${name}: every run`, height: 180,
