@@ -13,6 +13,7 @@
 #include "harness/cli/verb.h"
 #include "harness/gate/decide.h"
 #include "harness/process/machine/machine.h"
+#include "harness/runs/session_details.h"
 #include "harness/runs/session_origin.h"
 #include "harness/screens/next_steps.h"
 #include "harness/store/commit_names.h"
@@ -107,8 +108,15 @@ std::string remark_of(const Session& s, const std::string& found, const std::map
 // Newest last, as a screen scrolls. What has a parent is part of it: a confirmation, a comparison with the last
 // release, a step of bisect.
 std::vector<Session> wanted(std::vector<Session> sessions, const LogOptions& options) {
-  if (!options.all)
-    std::erase_if(sessions, [](const Session& s) { return s.kind == SessionKind::confirm || s.parent; });
+  // If a change edits its benchmarks, a gate first compares the versions as committed, and then with equal files.
+  std::set<std::optional<std::string>> first_halves;
+  for (const Session& s : sessions) {
+    if (s.kind == SessionKind::gate) first_halves.insert(parse_session_details(s).as_committed);
+  }
+  const auto is_part = [&](const Session& s) {
+    return s.kind == SessionKind::confirm || s.parent || first_halves.contains(s.uuid);
+  };
+  if (!options.all) std::erase_if(sessions, is_part);
   if (sessions.size() > options.last) sessions.erase(sessions.begin(), sessions.end() - std::ptrdiff_t(options.last));
   return sessions;
 }

@@ -56,7 +56,7 @@ std::string details_of(const PlannedComparison& planned, std::span<const Measure
   }
   if (options.shard.of > 1) details["shard"] = fmt::format("{}/{}", options.shard.number, options.shard.of);
   if (!planned.release.empty()) details["release"] = planned.release;
-  if (options.shard.of > 1 && !earlier.empty() && earlier.back().release == planned.release)
+  if (!earlier.empty() && earlier.back().release == planned.release)
     details["as_committed"] = earlier.back().result.session.uuid;
   if (!options.history_role.empty()) details["history"] = options.history_role;
   if (!options.history_base.empty()) details["against"] = options.history_base;

@@ -333,6 +333,7 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
   v.other_metrics = e.other_metrics;
   v.source = e.source;
   v.pairing = e.pairing;
+  if (!e.fresh.base.empty()) v.fresh_pairs = std::ssize(e.fresh.base);  // A confirmation may have been abandoned.
   v.lacks_pairs = e.lacks_pairs;
   v.layout_spread = e.layout_spread;
   if (e.pairing != Pairing::none) v.spread = e.judged.judgement.spread;  // counts have no spread

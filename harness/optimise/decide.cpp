@@ -105,7 +105,7 @@ Decision decide(const std::vector<Verdict>& verdicts, double least) {
                 : "nothing was measured; " + verdicts[0].series.benchmark + ": " + verdicts[0].note.text()};
   }
   if (!inconclusive.empty()) return {Answer::undecided, best_of(inconclusive), "still unclear"};
-  const bool is_same_code = std::ranges::all_of(measured, runs_unchanged_code);
+  const bool is_same_code = std::ranges::all_of(measured, harness::runs_unchanged_code);
   return {Answer::dropped, best_of(measured), is_same_code ? "the benchmarks run the same code as before" : ""};
 }
 

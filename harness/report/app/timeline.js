@@ -3,8 +3,9 @@
 // Lists open slowdowns first, and otherwise the newest change. A speed-up that only undid a slowdown stands in that one's row.
 function timeline() {
   const most = 12, isOpen = ({one, change}) => change.tone === "worse" && one.tone === "worse" && change.fixed === undefined;
+  const isGain = (one, change) => one.tone === "better" && change === one.changes.findLast(({counts}) => counts);
   const rows = benchmarks.flatMap((one) => one.changes
-    .filter(({counts, at}) => counts && !one.changes.some(({fixed}) => fixed === at))
+    .filter((change) => change.counts && (isGain(one, change) || !one.changes.some(({fixed}) => fixed === change.at)))
     .map((change) => ({one, change})));
   if (!hasCategories() || !rows.length) return undefined;
   rows.sort((a, b) => Number(isOpen(b)) - Number(isOpen(a)) || b.change.at - a.change.at);
@@ -12,8 +13,9 @@ function timeline() {
     : known.commit ? commitOf({...known, subject: known.title})
       : [known.title.replace(/^One/, "one"), " ", make("a", {href: `#compare=${known.range.join("..")}`}, known.range.map((id) => hashOf(id)).join(".."))];
   const fix = ({one, change}) => suspects(one.changes.find(({at, tone}) => at === change.fixed && tone === "better") ?? {at: change.fixed});
+  const isAccepted = ({one, change}) => change.is_accepted ?? one.is_accepted;
   const state = (row) => row.change.fixed !== undefined ? [make("b", "fixed"), " by ", fix(row)]
-    : isOpen(row) ? make("b.worse", row.one.is_accepted ? "worse, as accepted" : "still worse") : row.change.tone === "worse" ? "no longer open" : make("b.better", "better");
+    : isOpen(row) ? make("b.worse", isAccepted(row) ? "worse, as accepted" : "still worse") : row.change.tone === "worse" ? "no longer open" : make("b.better", "better");
   const cells = (row) => [listed(row.one), changeOf(row.change.fixed === undefined ? row.change.tone : "", row.change.text, row.one.metric),
     make("span", row.change.kind === "drift" ? "slowly, since " : "", suspects(row.change)), make("span", state(row))];
   return make("section.card", {id: "timeline"}, make("h2", "What changed"),
