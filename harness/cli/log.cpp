@@ -11,7 +11,6 @@
 #include "harness/bisect/search_record.h"
 #include "harness/cli/shared_store.h"
 #include "harness/cli/verb.h"
-#include "harness/gate/decide.h"
 #include "harness/process/machine/machine.h"
 #include "harness/runs/session_details.h"
 #include "harness/runs/session_origin.h"
@@ -68,7 +67,7 @@ std::string found_in(const std::vector<Verdict>& verdicts) {
     return word == Shown::slower || word == Shown::faster || word == Shown::acknowledged;
   };
   if (std::any_of(verdicts.begin(), verdicts.end(), is_changed)) return summary(verdicts);
-  return verdicts.empty() ? "" : gate::counts(verdicts, "accepted");
+  return verdicts.empty() ? "" : verdict_counts(verdicts);
 }
 
 // Suggests the next commands if your newest comparison found something slower. A colleague's isn't yours to accept.
@@ -167,7 +166,7 @@ Exit log_verb(const LogOptions& options) {
   for (const Session& s : sessions) {
     const ComparisonResult stored = store->load(s);
     const std::vector<Verdict>& verdicts = stored.verdicts;
-    const std::string found = verdicts.empty() ? "" : gate::counts(verdicts);
+    const std::string found = verdicts.empty() ? "" : verdict_counts(verdicts, "acknowledged");
     results.push_back(json_of(s, found));
     rows.push_back({fmt::format("#{}", s.id), date_of(s.started_ns), s.kind,
                     s.state == SessionState::done ? "" : s.state.text(), name_of(s.base), name_of(s.head),

@@ -5,8 +5,9 @@
 #include <cmath>
 
 #include "harness/compare/conclusion.h"
-#include "harness/gate/decide.h"
 #include "harness/gate/unsure.h"
+#include "harness/gate/verdict.h"
+#include "harness/support/error.h"
 
 namespace gate {
 namespace {

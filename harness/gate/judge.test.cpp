@@ -10,7 +10,6 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/gate/decide.h"
 #include "harness/gate/verdict.h"
 #include "harness/stats/signed_rank.h"
 

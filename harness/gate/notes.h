@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/gate/decide.h"
+#include "harness/gate/verdict.h"
 
 namespace gate {
 

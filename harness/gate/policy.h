@@ -7,9 +7,10 @@
 #include <vector>
 
 #include "harness/config/policy.h"
-#include "harness/gate/decide.h"
+#include "harness/gate/verdict.h"
 #include "harness/model/figure.h"
 #include "harness/model/model.h"
+#include "harness/support/error.h"
 
 namespace gate {
 

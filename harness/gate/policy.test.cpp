@@ -5,7 +5,8 @@
 
 #include <cmath>
 
-#include "harness/gate/decide.h"
+#include "harness/gate/verdict.h"
+#include "harness/text/headline.h"
 
 namespace gate {
 namespace {
@@ -187,7 +188,7 @@ TEST(Acknowledgements, ExcuseWithinLimitLaneAndDate) {
       EXPECT_THAT(verdicts[0].note.text(), HasSubstr("accepted by ann until 2026-06-15, up to +12 %: bounds checks"));
       EXPECT_EQ(verdicts[0].accepted, (Acceptance{"ann", "2026-06-15", 0.12, "bounds checks"}));
       EXPECT_EQ(verdicts[0].accepted.text(), "by ann until 2026-06-15, up to +12 %: bounds checks");
-      EXPECT_EQ(counts(verdicts), "1 acknowledged");
+      EXPECT_EQ(harness::verdict_counts(verdicts, "acknowledged"), "1 acknowledged");
     }
   }
 }

@@ -7,9 +7,9 @@
 #include <cmath>
 #include <filesystem>
 #include <functional>
-#include <nlohmann/json.hpp>
 #include <utility>
 
+#include "harness/compare/times/suspicious_speedups.h"
 #include "harness/git/checked_git.h"
 #include "harness/optimise/false_discovery.h"
 #include "harness/optimise/protected_files.h"
@@ -103,8 +103,7 @@ void hold_back_suspicious_gain(const IdeaOptions& options, const ComparisonResul
   constexpr double memo_speedup = 20;
   std::vector<std::string> warnings;
   for (const Finding& finding : compared.findings) {
-    if (nlohmann::json::parse(finding.facts, nullptr, false).contains("suspicious_speedup"))
-      warnings.push_back(finding.subject + ": " + finding.text);
+    if (is_suspicious_speedup(finding)) warnings.push_back(finding.subject + ": " + finding.text);
   }
   for (const Verdict& v : compared.verdicts) {
     const double speedup = std::exp(-v.change.value_or(0));

@@ -16,7 +16,7 @@ struct SessionDetails {
   bool is_strict = false;                   // the policy allowed no unsure benchmark
   std::optional<std::string> shard = {};    // such as "2/4"
   std::optional<std::string> release = {};  // set if the base is this release
-  // If a shard has compared the versions as committed before this session, this is that session's UUID.
+  // If a gate has compared the versions as committed before this session, this is that session's UUID.
   std::optional<std::string> as_committed = {};
   std::vector<std::string> edited_functions = {};
   std::string branch = {};                              // head's branch

@@ -14,7 +14,6 @@
 #include <utility>
 
 #include "harness/compare/conclusion.h"
-#include "harness/gate/decide.h"
 #include "harness/gate/unsure.h"
 #include "harness/git/pull_request.h"
 #include "harness/model/uncompared.h"
@@ -109,7 +108,7 @@ std::string answer_text(const ComparisonResult& result) {
 
 // Returns a text such as "1 slower, 3 same; tolerance 5 %; session #12; exit 1".
 std::string totals_text(const ComparisonResult& result) {
-  std::string text = gate::counts(result.verdicts, "accepted") + tolerance_text(result.verdicts);
+  std::string text = verdict_counts(result.verdicts) + tolerance_text(result.verdicts);
   if (has_several_results_per_benchmark(result.verdicts))
     text = fmt::format("{} results: {}", result.verdicts.size(), text);
   // Results that were measured elsewhere have no session.
@@ -239,7 +238,7 @@ nlohmann::json json_of(const ComparisonResult& result) {
   for (const StepCost& step : result.step_costs)
     out["steps"].push_back({{"name", step.name}, {"seconds", step.seconds}, {"processes", step.processes}});
   out["verdict"] = conclusion(result);
-  out["counts"] = gate::counts(result.verdicts);
+  out["counts"] = verdict_counts(result.verdicts, "acknowledged");
   const std::vector<Exit> exits = exits_of(result);
   out["exit"] = int(exits.front());
   out["exits"] = json_of(exits);
@@ -272,7 +271,7 @@ GatePage as_page(const ComparisonResult& result) {
                       : page.next.size() > 2 && page.next[1].second.starts_with("swarmperf bisect")
                           ? "Find the commit, or accept the slowdown"
                           : "Accept the slowdown";
-  page.summary = fmt::format("{}{}; exit {}", gate::counts(page.verdicts, "accepted"), tolerance_text(page.verdicts),
+  page.summary = fmt::format("{}{}; exit {}", verdict_counts(page.verdicts), tolerance_text(page.verdicts),
                              exit_text(exits_of(result)));
   page.blocks = result.exits.front() != Exit::ok;
   page.base = build_text(result.base);

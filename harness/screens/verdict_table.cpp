@@ -13,6 +13,7 @@
 #include "harness/model/uncompared.h"
 #include "harness/stats/contrast.h"
 #include "harness/text/effect_text.h"
+#include "harness/text/headline.h"
 #include "harness/text/log_detection.h"
 #include "harness/text/metric_direction.h"
 #include "harness/text/plural.h"
@@ -123,11 +124,6 @@ std::string unchanged_text(const std::vector<Verdict>& verdicts, const char* nou
 }
 
 }  // namespace
-
-bool has_several_results_per_benchmark(const std::vector<Verdict>& verdicts) {
-  std::set<std::string> names;
-  return !std::ranges::all_of(verdicts, [&](const Verdict& v) { return names.insert(v.series.benchmark).second; });
-}
 
 std::string verdict_table(const ComparisonResult& result, const std::vector<Verdict>& worst_first, bool explains) {
   const std::vector<Verdict> verdicts = with_shown_notes(worst_first, explains, utf8_locale());

@@ -112,18 +112,20 @@ std::string largest_unconfirmed_text(std::span<const Verdict> verdicts) {
                                    : name_of(*largest_change) + " " + effect_text(*largest_change) + " (not confirmed)";
 }
 
-// Counts the benchmarks with each verdict: "1 slower", "2 faster", "2 same".
-std::vector<std::string> verdict_count_texts(std::span<const Verdict> verdicts, std::optional<Shown> without = {}) {
+// Counts the results with each verdict: "1 slower", "2 faster", "2 same".
+std::vector<std::string> verdict_count_texts(std::span<const Verdict> verdicts, std::optional<Shown> without = {},
+                                             const char* accepted_word = "accepted") {
   std::vector<std::string> counts;
-  for (const Shown word : {Shown::slower, Shown::acknowledged, Shown::failed, Shown::missing, Shown::incomparable,
+  const auto add = [&](const std::string& word, const auto& matches) {
+    if (const auto count = std::ranges::count_if(verdicts, matches); count > 0)
+      counts.push_back(fmt::format("{} {}", count, word));
+  };
+  for (const Shown word : {Shown::slower, Shown::failed, Shown::missing, Shown::incomparable, Shown::acknowledged,
                            Shown::faster, Shown::same, Shown::unsure, Shown::added, Shown::skipped}) {
-    const auto matching =
-        std::ranges::count_if(verdicts, [&](const Verdict& v) { return shown_as(v) == word && !is_repaired(v); });
-    if (matching > 0 && word != without)
-      counts.push_back(fmt::format("{} {}", matching, word == Shown::acknowledged ? "accepted" : text_of(word)));
+    add(word == Shown::acknowledged ? accepted_word : text_of(word),
+        [&](const Verdict& v) { return shown_as(v) == word && word != without && !is_repaired(v); });
   }
-  if (const auto repaired = std::ranges::count_if(verdicts, is_repaired); repaired > 0)
-    counts.push_back(fmt::format("{} {}", repaired, repaired_word));
+  add(repaired_word, is_repaired);
   return counts;
 }
 
@@ -442,6 +444,15 @@ std::string summary(std::span<const Verdict> verdicts) {
   return "No change was found" + (unsure == 0 ? "" : ", but " + benchmarks_are_text(unsure, total) + " unsure");
 }
 
+std::string verdict_counts(std::span<const Verdict> verdicts, const char* accepted_word) {
+  if (verdicts.empty()) return "nothing was compared";
+  return fmt::format("{}", fmt::join(verdict_count_texts(verdicts, {}, accepted_word), ", "));
+}
+
+bool has_several_results_per_benchmark(std::span<const Verdict> verdicts) {
+  return names_of(verdicts, [](const Verdict&) { return true; }).size() < verdicts.size();
+}
+
 std::string grounds(std::span<const Verdict> verdicts) {
   std::vector<const Verdict*> judged;
   for (const Verdict& v : verdicts) {
@@ -473,7 +484,7 @@ std::string grounds(std::span<const Verdict> verdicts) {
   const std::vector<std::string> counts = verdict_count_texts(verdicts);
   const bool is_in_headline = counts.size() == 1 || is_only_faster(verdicts);
   std::string text = is_in_headline ? "" : fmt::format("{}. ", fmt::join(counts, ", "));
-  if (!is_in_headline && names_of(verdicts, [](const Verdict&) { return true; }).size() < verdicts.size())
+  if (!is_in_headline && has_several_results_per_benchmark(verdicts))
     text = fmt::format("{} results: {}", verdicts.size(), text);
   text += is_timed ? "Measured side by side" : "Counted, not timed";
   if (is_exact && is_timed) {

@@ -21,6 +21,12 @@ std::string reason_after_error(Result result, const std::string& error);
 // Returns the headline of a comparison that isn't a gate: "BM_Parse takes 2.9 times as long; BM_Split is 33 % faster".
 std::string summary(std::span<const Verdict> verdicts);
 
+// Returns "1 slower, 7 same". JSON has another word for an accepted slowdown.
+std::string verdict_counts(std::span<const Verdict> verdicts, const char* accepted_word = "accepted");
+// A benchmark may have results on several platforms, or for several metrics. Counts of rows then say "results", because
+// the headline counts benchmarks.
+bool has_several_results_per_benchmark(std::span<const Verdict> verdicts);
+
 // Describes the evidence: "1 slower, 2 same. Measured side by side, then confirmed with 20 new pairs. Tolerance: 5 %."
 std::string grounds(std::span<const Verdict> verdicts);
 

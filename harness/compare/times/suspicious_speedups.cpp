@@ -20,7 +20,6 @@ namespace {
 
 constexpr double suspicious_speedup = 5;
 
-// `swarmperf try` recognises these findings by their "suspicious_speedup" key.
 constexpr Notice<double, std::string> enters_fewer_functions{
     "W132",
     "it's {:.0f} times as fast, and no longer enters {}; check that it still does its work",
@@ -67,6 +66,10 @@ std::vector<std::string> new_warnings(const Task& task, std::span<const std::arr
 }
 
 }  // namespace
+
+bool is_suspicious_speedup(const Finding& finding) {
+  return finding.code == enters_fewer_functions.code || finding.code == prints_new_warning.code;
+}
 
 std::vector<Finding> check_suspicious_speedup(gate::Evidence& evidence, const Task& task,
                                               std::span<const std::array<Launch, 2>> pairs, const VersionPair& sides,

@@ -18,5 +18,7 @@ namespace harness {
 std::vector<Finding> check_suspicious_speedup(gate::Evidence& evidence, const Task& task,
                                               std::span<const std::array<Launch, 2>> pairs, const VersionPair& sides,
                                               const Policy& policy, Launcher& launcher);
+// Whether that function has returned the finding.
+bool is_suspicious_speedup(const Finding& finding);
 
 }  // namespace harness
