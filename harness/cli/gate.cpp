@@ -15,7 +15,6 @@
 #include "harness/config/config.h"
 #include "harness/git/commits.h"
 #include "harness/screens/verdict_screen.h"
-#include "harness/screens/verdict_table.h"
 #include "harness/text/headline.h"
 #include "harness/text/json.h"
 #include "harness/text/plural.h"
@@ -68,7 +67,7 @@ Exit measure_part(const PairedOptions& options, const Parts& parts) {
     fmt::print("part {} of {}: {} of {} measured\n\nWhen all parts are there, judge them: swarmperf gate --join\n",
                shard.number, shard.of, ours,
                number_of(compared.verdicts.size(),
-                         screens::has_several_results_per_benchmark(compared.verdicts) ? "result" : "benchmark"));
+                         harness::has_several_results_per_benchmark(compared.verdicts) ? "result" : "benchmark"));
   }
   return Exit::ok;
 }

@@ -93,6 +93,11 @@ def verdict_of(row: dict) -> str:
     return "accepted" if row["accepted"] else row["verdict"]
 
 
+def deciding_pairs(row: dict) -> int:
+    """A confirmation only decides if it has settled the row."""
+    return row["fresh_pairs"] if row["confirmed"] is not None and row["fresh_pairs"] and row["verdict"] != "unsure" else row["pairs"]
+
+
 def keyed_rows(result: dict, suffix: str = "") -> dict[str, dict]:
     """Each row gets its session, for the queries."""
     return {row["benchmark"] + ("" if row["metric"] == "time" else f" [{row["metric"]}]") + suffix: row | {"session": result["session"]["id"]}
@@ -143,7 +148,7 @@ def compare_row(faults: Disagreements, key: str, row: dict, shown: dict) -> None
 def compare_points(faults: Disagreements, what: str, row: dict, points: list[float]) -> None:
     """The pairs that are drawn must be those that decided: as many, and with the row's change. That's their median if a few confirmed a large
     change, and else their Hodges-Lehmann estimate."""
-    faults.equal(what, {"JSON": row["fresh_pairs"] or row["pairs"], "drawn": len(points)})
+    faults.equal(what, {"JSON": deciding_pairs(row), "drawn": len(points)})
     if points:
         logs = [math.log1p(point / 100) for point in points]
         averages = [(a + b) / 2 for a, b in itertools.combinations_with_replacement(logs, 2)]
@@ -156,8 +161,15 @@ def compare_with_database(faults: Disagreements, database, rows: dict[str, dict]
                JOIN sample ON sample.launch = launch.id JOIN series ON series.id = sample.series
                WHERE aside = '' AND failure = '' AND launch.mode = 'time' AND side = :side AND benchmark = :benchmark AND metric = :metric AND """
     sessions = {"pairs": "session.id = :session", "fresh_pairs": "session.parent = :session AND session.kind = 'confirm'"}
+    deciding = """SELECT length(base_values) / 8, length(head_values) / 8 FROM verdict JOIN series ON series.id = verdict.series
+                  WHERE session = :session AND benchmark = :benchmark AND metric = :metric"""
     with contextlib.closing(sqlite3.connect(database)) as store:
-        for (key, row), (name, condition) in itertools.product(rows.items(), sessions.items()):
+        for key, row in rows.items():
+            base, head = store.execute(deciding, row).fetchone()
+            faults.equal(f"deciding pairs of {key}", {"JSON": deciding_pairs(row), "SQL, base": base or 0, "SQL, head": head or 0})
+        # `aside` is about a launch's time, so a pair that only serves another metric is `apart`.
+        times = {key: row for key, row in rows.items() if row["metric"] == "time"}
+        for (key, row), (name, condition) in itertools.product(times.items(), sessions.items()):
             counted = {f"SQL, {side}": store.execute(query + condition, row | {"side": side}).fetchone()[0] for side in ("base", "head")}
             if row["verdict"] != "failed":  # Its old version ran, but that's no pair.
                 faults.equal(f"{name} of {key}", {"JSON": row[name] or 0} | counted)
