@@ -11,11 +11,11 @@
 #include "harness/model/noisy.h"
 #include "harness/model/notices.h"
 #include "harness/model/review_notices.h"
-#include "harness/model/shown_series.h"
 #include "harness/model/uncompared.h"
 #include "harness/text/cause_finding.h"
 #include "harness/text/command_pair.h"
 #include "harness/text/headline.h"
+#include "harness/text/metric_direction.h"
 #include "harness/text/quantity.h"
 #include "harness/text/rate.h"
 #include "harness/text/text.h"
@@ -243,11 +243,11 @@ void add_release_result(ComparisonResult against_release, const std::string& rel
       result.findings.push_back(notices::not_run_in_release(release, benchmark, lane, v.note.text()));
     if (is_repaired(v)) result.findings.push_back(only_runs_since_release(release, benchmark, v.note.text()));
     if (v.verdict != VerdictKind::slower) continue;
-    const std::string change = (v.series.primary ? "" : shown_metric(v.series) + " ") + change_of(v);
-    const std::int64_t pairs = v.pairs + v.fresh_pairs.value_or(0);
-    result.findings.push_back(v.accepted.empty() ? notices::slower_than_release(benchmark, change, release, lane, pairs)
-                                                 : notices::accepted_since_release(benchmark, change, release, lane,
-                                                                                   pairs, v.accepted.text()));
+    const std::string name = name_with_metric(v.series), change = change_of(v);
+    const std::int64_t pairs = std::ssize(v.values.base);
+    result.findings.push_back(
+        v.accepted.empty() ? notices::slower_than_release(name, change, release, lane, pairs)
+                           : notices::accepted_since_release(name, change, release, lane, pairs, v.accepted.text()));
   }
   for (Finding f : against_release.doubts) {
     f.text = "against " + release + ": " + f.text;

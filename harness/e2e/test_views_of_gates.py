@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 import made_up_suites
 import pytest
 from made_up_suites import Cost
-from view_readers import Cause, Disagreements, chromium, counts_in, read_changed_rows, read_comment, read_page, read_terminal, rows_of
+from view_readers import Cause, Disagreements, chromium, counts_in, read_changed_rows, read_comment, read_page, read_terminal
 
 pytestmark = pytest.mark.extended
 
@@ -243,8 +243,8 @@ def test_all_views_agree_on_a_gate(project, tmp_path, read_in_chromium, gate):
     for name, value in counts.items():
         faults.equal("counts", {"JSON's rows": dict(counts["JSON's rows"]), name: value and dict(value)})
     for title in page["overview"]["titles"]:
-        if calm := re.fullmatch(r"No change in (\d+) \w+", title):
-            faults.equal("rows without a change", {"title": int(calm[1]), "table": len(rows_of(page["overview"], "Without a change"))})
+        if calm := re.match(r"No change in (\d+) ", title):
+            faults.equal("rows without a change", {"title": int(calm[1]), "JSON": counts["JSON's rows"]["same"]})
 
     tables = {name: view.rows for name, view in views.items()} | {"comment's first table": read_changed_rows(markdown)}
     changed = {key for key, row in own.items() if row["verdict"] in ("slower", "faster")}

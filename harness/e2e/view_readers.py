@@ -191,8 +191,8 @@ def read_page(page: dict) -> Comparison:
         key = name["text"] + (f" [{metric}]" if metric else "") + (f" {since}" if since else "")
         details = page["details"][name["link"]]
         # A result since the release has to say so, or it looks like a second result of the change.
-        lines = [re.subn(r"^Since v\d\W |,? [Ss]ince v\d", "", line) for line in details["paragraphs"]]
-        own = [line for line, names_release in lines if re.match(r"[▲▼=?+!] ", line) and bool(since) == bool(names_release)]
+        label = f"{name["about"]}: " if name["about"] else ""
+        own = [line.removeprefix(label) for line in details["paragraphs"] if re.match(re.escape(label) + r"[▲▼=?+!] ", line)]
         sentence = re.fullmatch(r".*?(?: \(\S+ %, (?:\S+ % )?interval (.*? %)(?: \(.*?\))?\))?(?:, (.*))?", own[0]) if own else None
         is_moved = bool(figures_in(change["text"]))
         remarks = [remark for remark in name["small"] if not allocations_in(remark)]
@@ -201,7 +201,7 @@ def read_page(page: dict) -> Comparison:
             figures_in(change["text"] if is_moved else change["small"][0]),
             figures_in(change["small"][0])[:2] if is_moved else figures_in(sentence[1] or "") if sentence else (),
             figures_in(rest[0]["text"]) if rest else (), remark="".join(remarks[:1]),
-            note=(sentence[2] or "") if sentence else "(its own page doesn't have this result)",
+            note=re.sub(r"^allocations [^;]*(; )?", "", sentence[2] or "") if sentence else "(its own page doesn't have this result)",
             allocations=None if metric or since else allocations_in(" ".join(name["small"] + details["paragraphs"])),
             points=[float(title.split()[2]) for cell in rest for title in cell["pairs"]])
         if details["causes"] and not since:

@@ -400,7 +400,7 @@ TEST(Judge, AsksForMorePairsThanThereAre) {
 
 TEST(Confirmation, WithinTheToleranceIsSameWithItsChange) {
   Judged first;
-  first.judgement = {Call::suspect, 0.01, 0.055, 0.09, 0.004, 0.03, 0, ""};
+  first.judgement = {Call::suspect, 0.01, 0.055, 0.09, 0.004, 0.03, 0, {}};
   first.tolerance = 0.05;
   harness::Verdict verdict;
   gate::apply({0.022, 0.033, 0.046, 0}, 0, 32, first, verdict);
