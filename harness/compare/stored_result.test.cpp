@@ -82,7 +82,7 @@ TEST_F(StoredResult, HasThePairsAndTheReasonsOfEachRow) {
 
 TEST_F(StoredResult, ShowsInSqlWhichPairsWereReplaced) {
   const ComparisonResult result = drawn_gate(1);
-  for (const char* name : {"rare cost", "slower", "same"}) {
+  for (const std::string name : {"rare cost", "slower", "same"}) {
     const Verdict& row = verdict(result, name);
     EXPECT_EQ(count_launches(result.session.id, name, ""), row.pairs + row.fresh_pairs.value_or(0)) << name;
   }
