@@ -101,7 +101,11 @@ class Members {
   template <class T>
   void get(const char* key, T& into) const {
     if constexpr (IsJsonColumn<T>) {
-      fields_from_json(raw(key), into);
+      constexpr bool is_list = std::ranges::range<T>;
+      const json& value = raw(key);
+      if (is_list ? !value.is_array() : !value.is_object() && !value.is_null())
+        wants(key, is_list ? "an array" : "an object or null");
+      fields_from_json(value, into);
     } else {
       read(raw(key), key, into);
     }

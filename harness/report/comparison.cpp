@@ -113,9 +113,9 @@ void add_pairs(const Verdict& v, json& out) {
   std::vector<double> all_values = base;
   all_values.insert(all_values.end(), head.begin(), head.end());
   const bool can_be_drawn = std::ranges::all_of(all_values, [](double value) { return std::isfinite(value); });
-  if (v.series.mode != Mode::time || differences.empty() || !v.base_median || !can_be_drawn) return;
+  if (v.series.mode != Mode::time || differences.empty() || !can_be_drawn) return;
   for (const double difference : differences) {
-    const double displayed_change = chart_value(difference, v.series, *v.base_median);
+    const double displayed_change = chart_value(difference, v.series, v.base_median.value_or(0));
     if (std::isfinite(displayed_change))
       out["pairs"].push_back(rounded(displayed_change));  // a rise from 0 has no percentage
   }

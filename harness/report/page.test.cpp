@@ -377,12 +377,10 @@ TEST_F(Page, HandlesZeroAndNegativeBaseValues) {
   Session compared = session(SessionKind::ab, 1, "a machine");
   compared.base = build(0);
   const std::int64_t id = store_->begin(compared);
-  for (int i = 0; i < 2; ++i)
-    store_->add(id,
-                std::vector<Launch>{launch(i, Side::base, 0, "a machine"), launch(i, Side::head, 5e-6, "a machine")});
   Verdict v;
   v.series = Series{.benchmark = name_, .machine_class = "a machine"};
   v.verdict = VerdictKind::slower;
+  v.values = {{0, 0}, {5e-6, 5e-6}, {HUGE_VAL, HUGE_VAL}};
   store_->add(id, v);
   v.series = Series{.benchmark = "loss", .unit = "1", .kind = MetricKind::count, .machine_class = "a machine"};
   v.base_median = -5;
@@ -401,10 +399,13 @@ TEST_F(Page, ListsSlowdownsSinceTheLastReleaseFirst) {
   v.verdict = VerdictKind::same;
   Session gate = session(SessionKind::gate, 1, "a machine");
   gate.base = build(0);
-  const std::int64_t id = store_->begin(gate);
-  store_->add(id, v);
+  const std::int64_t id = gate.id = store_->begin(gate);
+  ComparisonResult result(gate);
+  result.verdicts = {v};
+  result.release_session = "since the release";
+  store_->save(result);
   store_->end(id, SessionState::done);
-  gate.uuid = "since the release";
+  gate.uuid = result.release_session;
   gate.parent = id;
   gate.base->key = gate.base->label = "v1.0";
   const std::int64_t since = store_->begin(gate);

@@ -114,7 +114,7 @@ TEST(VerdictScreen, FoldsDozensOfUnremarkableRows) {
   }
 }
 
-Verdict timed_verdict(const std::string& name, VerdictKind kind, double change, const std::string& note = "") {
+Verdict timed_verdict(const std::string& name, VerdictKind kind, double change, const Note& note = {}) {
   Verdict v;
   v.series.benchmark = name;
   v.verdict = kind;
@@ -122,16 +122,18 @@ Verdict timed_verdict(const std::string& name, VerdictKind kind, double change, 
   v.change = change, v.lo = change - 0.01, v.hi = change + 0.01, v.error = 0.01;
   v.pairs = 8;
   v.confirmed = true;
-  v.note = {harness::Reason::unknown, note};
+  v.note = note;
   return v;
 }
 
 TEST(VerdictScreen, ARowHasOneRemark) {
   ComparisonResult compared = passed_gate();
-  compared.verdicts = {timed_verdict("a", VerdictKind::slower, 0.3, "edited in a.py: both ran; first; second"),
-                       timed_verdict("b", VerdictKind::same, 0.3, "below the minimum; third")};
-  compared.findings = {{.code = "W134", .subject = "a", .text = "a is edited", .facts = R"({"benchmarks": ["a"]})"}};
-  for (const char* shown : {"first", "below the minimum"}) EXPECT_THAT(screen_of(compared), HasSubstr(shown));
+  const Note edited(Reason::edited_benchmark, "edited in a.py: both ran"),
+      accepted(Reason::accepted, "safe; and small");
+  compared.verdicts = {
+      timed_verdict("a", VerdictKind::slower, 0.3, edited + accepted + Note(Reason::noise, "second")),
+      timed_verdict("b", VerdictKind::same, 0.3, {Reason::below_minimum, "below the minimum", "third"})};
+  for (const char* shown : {"safe; and small", "below the minimum"}) EXPECT_THAT(screen_of(compared), HasSubstr(shown));
   for (const char* hidden : {"a.py", "second", "third"}) {
     EXPECT_THAT(screen_of(compared), Not(HasSubstr(hidden)));
     EXPECT_THAT(screen_of(compared, true), HasSubstr(hidden));

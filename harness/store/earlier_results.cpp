@@ -99,7 +99,9 @@ Cause cause_in_facts(const std::string& benchmark, nlohmann::json facts) {
     return object;
   };
   facts.update(named(facts["source"], {"lines_before", "indented_line", "lines_after"}));
-  for (json& stack : facts["stacks"]) stack = named(stack, {"functions", "base", "head"});
+  json stacks = json::array();
+  for (const json& stack : facts["stacks"]) stacks.push_back(named(stack, {"functions", "base", "head"}));
+  facts["stacks"] = std::move(stacks);
   Cause cause{.benchmark = benchmark};
   fields_from_json(facts, cause);
   return cause;
