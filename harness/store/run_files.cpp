@@ -23,7 +23,7 @@ namespace fs = std::filesystem;
 constexpr std::string_view ending = ".db";
 
 // Rows keep their ids. Of a comparison's pairs, only one launch of each benchmark stays, with its duration and no
-// values. Its verdicts lose those values, too, and its outcome the lists that only `--explain` prints.
+// values. Its verdicts lose those values, too, and its outcome its steps and changed files.
 constexpr const char* copy_rows = R"(
   INSERT INTO machine SELECT * FROM other.machine WHERE id IN (SELECT machine FROM other.session WHERE id IN ({0}));
   INSERT INTO build SELECT * FROM other.build WHERE id IN (SELECT base FROM other.session WHERE id IN ({0})
