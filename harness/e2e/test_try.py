@@ -44,7 +44,7 @@ def test_tries_lists_kept_ideas_and_total_shows_the_overall_gain(loop):
 
     kept, every = loop.call("tries").out, loop.call("tries", "--all").out
     assert re.search(r"^ *1 +20\.0 % +\[20\.0, 20\.0\] +20\.0 % +[0-9a-f]{10} +a better start", kept, re.M), kept
-    assert re.search(r"^total    train is 20 % lower than at the start \[20\.0, 20\.0\], measured on 20..-..-.. at ..:.. UTC$", kept, re.M), kept
+    assert re.search(r"^total    train's loss is 20 % lower than at the start \[20\.0, 20\.0\], measured on 20..-..-.. at ..:.. UTC$", kept, re.M), kept
     assert "dropped" in every and "-12.5 %" in every and "-12.5 %" not in kept
     assert kept.endswith(f"2 ideas since {start[:10]}: 1 kept, 1 dropped\n") and every.endswith(kept.splitlines()[-1] + "\n")
     assert [json.loads(line)["answer"] for line in loop.call("tries", "--lines").out.splitlines()] == ["kept", "dropped"]

@@ -12,6 +12,7 @@
 #include "harness/runs/session_origin.h"
 #include "harness/store/liveness.h"
 #include "harness/support/error.h"
+#include "harness/text/cause_finding.h"
 #include "harness/text/command_pair.h"
 
 namespace page {
@@ -102,6 +103,9 @@ std::optional<ReportData> load_report_data(Store& store, const ReportOptions& op
   std::erase_if(report.result.findings, [&](const Finding& f) {
     return f.code == search_record_code || is_about_installed_program(f, session);
   });
+  for (Verdict& v : report.result.verdicts) {
+    if (v.cause && is_about_installed_program(finding_of(*v.cause), session)) v.cause.reset();
+  }
   if (is_run(session)) report.run = report.measured;
   if (report.shows_branch())
     report.trends = trend::scan_project(trend::project_request(options.project), *report.history, options.project);
