@@ -6,6 +6,7 @@ import re
 import shlex
 import shutil
 import subprocess
+import sys
 import tarfile
 from pathlib import Path
 
@@ -64,6 +65,14 @@ def installed(request, tmp_path_factory):
 
 
 @pytest.fixture(scope="module")
+def python_with_matplotlib(tmp_path_factory):
+    """Returns the Python that runs the tests. scripts/setup puts it among the sources, which `call` hides, so then it's a copy."""
+    if not Path(sys.prefix).is_relative_to(ROOT):
+        return sys.executable
+    return shutil.copytree(sys.prefix, tmp_path_factory.mktemp("python") / "venv", symlinks=True) / "bin/python3"
+
+
+@pytest.fixture(scope="module")
 def call(installed, tmp_path_factory):
     """Runs the installed program with the sources hidden, if this machine allows hiding them."""
     hide = ["unshare", "--mount", "--map-root-user", "sh", "-c", 'mount -t tmpfs none "$0" && exec "$@"', str(ROOT)]
@@ -101,7 +110,7 @@ def test_an_unsupported_architecture_is_reported(installed, tmp_path):
     assert "this machine is Linux riscv64" in result.stderr and "scripts/build tool" in result.stderr
 
 
-def test_two_executables_are_compared(call, installed, tmp_path):
+def test_two_executables_are_compared(call, installed, python_with_matplotlib, tmp_path):
     """The self-checks are ordinary suites. This test compares one of them with itself, because no test may depend on timing."""
     suite = tmp_path / "my suite"
     shutil.copy(installed / "libexec/swarmperf/swarmperf-control", suite)
@@ -109,7 +118,7 @@ def test_two_executables_are_compared(call, installed, tmp_path):
     assert '"control/compute"' in result.stdout, result.stderr
     assert "C503" not in result.stdout, "the self-checks are found"
     for options in [], ["--figures", "figures"]:
-        report = call("swarmperf", "report", *options)
+        report = call("env", f"SWARMPERF_PYTHON={python_with_matplotlib}", "swarmperf", "report", *options)
         assert report.returncode == 0, report.stderr
 
 
