@@ -68,19 +68,27 @@ def talk():
 
 def go():
     *suite, files = test_leaks.go()
-    names = "Goroutine", "File", "Cgo", "Talk", "Brief"
+    names = "Goroutine", "File", "Cgo", "Talk", "Brief", "Burst"
     tests = "".join(f"func Benchmark{name}(b *testing.B) {{ for i := 0; i < b.N; i++ {{ {name}(b.Log) }} }}\n" for name in names)
     return *suite, {"go.mod": files["go.mod"], "shop_test.go": 'package shop\nimport "testing"\n' + tests, "shop.go": """package shop
 // #include <stdlib.h>
 import "C"
-import ("os"; "time")
-var mixed int
+import ("math"; "os"; "time")
+var mixed, calls int
 func work(n int) { for i := 0; i < n; i++ { mixed = mixed*31 + i } }
 func Goroutine(any) { done := make(chan int); go func() { <-done }(); work(5000); if NEW == 0 { close(done) } } // here
 func File(any) { file, _ := os.Open(os.DevNull); work(50000); if NEW == 0 { file.Close() } }
 func Cgo(any) { block := C.malloc(65536); work(50000); if NEW == 0 { C.free(block) } }
 func Talk(log func(...any)) { work(100000); if NEW == 1 { log("no currency was given") } }
 func Brief(any) { work(100000); if NEW == 1 { go time.Sleep(20 * time.Millisecond) } }
+// Longer runs see more goroutines at once, as they do on a busy machine.
+func Burst(any) {
+    work(100000)
+    if calls++; NEW == 0 || calls%100 != 0 { return }
+    turn, count := make(chan int), 10*int(math.Sqrt(float64(calls)))
+    for i := 0; i < count; i++ { go func() { <-turn }() }
+    for i := 0; i < count; i++ { turn <- i }
+}
 """}
 
 
@@ -115,7 +123,7 @@ class Shop {
 
 
 # Each language's benchmarks, by the last word of their names.
-BENCHMARKS = {google: "peak setup file socket thread", python: "peak file thread talk", go: "goroutine file cgo talk brief", tinybench: "file weak timer",
+BENCHMARKS = {google: "peak setup file socket thread", python: "peak file thread talk", go: "goroutine file cgo talk brief burst", tinybench: "file weak timer",
               synchronous_tinybench: "file weak timer", divan: "peak result", java: "file"}
 
 

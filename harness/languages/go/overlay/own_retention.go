@@ -10,6 +10,7 @@ import (
 	"runtime/debug"
 	"runtime/metrics"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 )
@@ -54,6 +55,25 @@ func ownTableBytes() float64 {
 	var stats runtime.MemStats
 	runtime.ReadMemStats(&stats)
 	return float64(stats.Sys - stats.HeapSys - stats.StackSys)
+}
+
+// ownReserveGoroutines lets many goroutines exist at once. The runtime reuses the records of goroutines and timers, but never frees
+// them. Without a reserve, each new peak would look like a leak, and a busy machine makes higher peaks in longer runs.
+func (b *B) ownReserveGoroutines() {
+	const count = 4096
+	var ended sync.WaitGroup
+	start := make(chan bool)
+	ended.Add(count)
+	for i := 0; i < count; i++ {
+		go func() {
+			defer ended.Done()
+			<-start
+			time.Sleep(5 * time.Millisecond)
+		}()
+	}
+	close(start)
+	ended.Wait()
+	b.ownLiveBytes() // Their stacks are freed now, or that would hide growth of the resident memory.
 }
 
 // ownNoteLiveStacks raises each stack's entry to the bytes that it has allocated and that are still in use.
@@ -148,6 +168,7 @@ func (b *B) ownRetention(n int, length time.Duration, findsStacks bool) string {
 	if runtime.GOMAXPROCS(0) == 1 {
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
 	}
+	b.ownReserveGoroutines()
 	var stacks map[[32]uintptr]int64
 	if findsStacks {
 		runtime.MemProfileRate, stacks = 1, map[[32]uintptr]int64{}
