@@ -17,8 +17,8 @@ inline harness::Note small_change_note() {
   return {harness::Reason::within_tolerance, "a real change, but within the tolerance"};
 }
 
-// Where the spread of the pairs comes from, in words; nothing where it needs no lowering. `base` and
-// `head` hold the batches of each pair's launches.
+// Says what makes the pairs noisy. The note is empty if less noise isn't needed. `base` and `head` hold the batches of
+// each pair's launches.
 harness::Note noise_note(const Judged& judged, std::span<const std::vector<double>> base,
                          std::span<const std::vector<double>> head);
 

@@ -147,7 +147,7 @@ void infer_lack_of_pairs(Verdict& v) {
   if (is_marked) v.unmeasured = Unmeasured::none;
 }
 
-// Of two comparisons with the release, the first with a slowdown decided, or else the last.
+// A gate may compare with the release twice. This returns the first comparison that found a slowdown, or else the last.
 std::string release_session_of(Connection& c, std::int64_t gate) {
   SQLite::Statement& row = c.query(
       "SELECT uuid, EXISTS (SELECT 1 FROM verdict WHERE session = session.id AND shown = 'slower') AS is_slower "
