@@ -68,7 +68,7 @@ func (b *B) ownReserveGoroutines() {
 		go func() {
 			defer ended.Done()
 			<-start
-			time.Sleep(5 * time.Millisecond)
+			time.Sleep(5 * time.Millisecond) // This reserves a timer, too.
 		}()
 	}
 	close(start)
