@@ -5,6 +5,7 @@ import {resolve} from "node:path";
 import v8 from "node:v8";
 import {growthBetween, nextTurn, readLevels, readSettledLevels} from "./live_heap.mjs";
 import {Locations} from "./profile.mjs";
+import {secondsWaitedForCore} from "./shared_core.mjs";
 
 export const retentionSeconds = Number(process.env.SWARMPERF_RETENTION_S ?? 0);
 const stacksFile = process.env.SWARMPERF_RETAINING_STACKS;
@@ -39,12 +40,24 @@ function startSampling(file) {
   });
 }
 
+// Returns a function that tells how long the work since this call would have taken on an idle machine. By the wall clock, a busy
+// machine would get through too few calls to show a leak.
+function startIdleMachineClock() {
+  const waitedBefore = secondsWaitedForCore(), cpuBefore = process.cpuUsage(), started = performance.now();
+  return () => {
+    const elapsed = (performance.now() - started) / 1000, {user, system} = process.cpuUsage(cpuBefore);
+    const waited = Math.max(0, secondsWaitedForCore() - waitedBefore);
+    // Several threads may have waited at once, so the processor time is the lower limit.
+    return Math.min(elapsed, Math.max(elapsed - waited, (user + system) / 1e6));
+  };
+}
+
 // Has the same methods as the timed batches (batches.mjs), and adds `growth` to their result.
 export class RetentionBatches {
   #size = 1;
   #seconds = 0;
   #operations = 0;
-  #started = 0;
+  #readClock = () => 0;
   /** @type {import("./live_heap.mjs").Levels | undefined} */
   #before;
   #stopSampling = () => {};
@@ -69,13 +82,13 @@ export class RetentionBatches {
 
   next() {
     if (this.#needsFirstReading()) this.#before = readLevels();
-    this.#started = performance.now();
+    this.#readClock = startIdleMachineClock();
     return this.#seconds < retentionSeconds ? this.#size : 0;
   }
 
   // The timed part isn't used, because a benchmark's setup may take much longer.
   add() {
-    const elapsed = (performance.now() - this.#started) / 1000;
+    const elapsed = this.#readClock();
     this.#seconds += elapsed;
     this.#operations += this.#size;
     if (elapsed < Math.min(0.005, retentionSeconds / batchesInRun)) this.#size *= 2;

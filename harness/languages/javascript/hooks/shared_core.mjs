@@ -22,6 +22,10 @@ function readOr(read, fallback) {
 const wordsOf = (file) => readOr(() => readFileSync(file, "utf8"), "").split(" ").filter(Boolean);
 const threadsOf = (pid) => readOr(() => readdirSync(`/proc/${pid}/task`), []).map((thread) => `/proc/${pid}/task/${thread}`);
 const cpuTimeOf = (thread) => Number(wordsOf(`${thread}/schedstat`)[0] ?? 0);  // nanoseconds
+const waitingTimeOf = (thread) => Number(wordsOf(`${thread}/schedstat`)[1] ?? 0);
+
+// Returns for how long the threads of this process have waited for a core, in seconds.
+export const secondsWaitedForCore = () => threadsOf("self").reduce((sum, thread) => sum + waitingTimeOf(thread), 0) / 1e9;
 
 // Returns the threads of all running processes that these threads have started, directly or not.
 function descendantsOf(threads) {
