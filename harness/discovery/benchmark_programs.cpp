@@ -70,9 +70,12 @@ std::string fixed_duration_problem(const Command& command, double native_s) {
     return "valgrind has to check that it always does the same work: apt-get install valgrind";
   Command empty_command;
   empty_command.arguments = {"true"};
-  const double startup_s = time_under_valgrind_s(empty_command, 60).value_or(0);
-  const std::optional<double> valgrind_s = time_under_valgrind_s(command, startup_s + 2 * native_s + 1);
-  const bool has_fixed_work = !valgrind_s || *valgrind_s - startup_s > 2 * native_s;
+  // Valgrind also slows down the loading of libraries: an empty C++ program takes about twice as long as `true`.
+  constexpr double startup_factor = 2.5;
+  const double max_startup_s = startup_factor * time_under_valgrind_s(empty_command, 60).value_or(0);
+  const double max_fixed_duration_s = max_startup_s + 2 * native_s;
+  const std::optional<double> valgrind_s = time_under_valgrind_s(command, max_fixed_duration_s + 1);
+  const bool has_fixed_work = !valgrind_s || *valgrind_s > max_fixed_duration_s;
   return has_fixed_work ? "" : "it works for a fixed time, so it takes equally long in any version";
 }
 

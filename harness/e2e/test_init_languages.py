@@ -257,6 +257,7 @@ def test_no_suite_is_invented_for_a_project_without_benchmarks(theirs):
     assert '\n[try]\nchecks = ["make check"]\n' in config_of(theirs.folder)
 
 
+@pytest.mark.measures
 @needs("make", "valgrind")
 def test_a_program_without_a_framework_is_timed_if_its_work_is_fixed(theirs):
     rule = "\tc++ -O1 $(CXXFLAGS) -o $@ $<\n"
@@ -268,6 +269,7 @@ def test_a_program_without_a_framework_is_timed_if_its_work_is_fixed(theirs):
     assert "bench_usage: left out: it ends at once" in output
 
 
+@pytest.mark.measures
 @needs("make", "valgrind")
 def test_a_program_that_works_for_a_fixed_time_is_suggested_as_a_script(theirs):
     add(theirs, {"Makefile": "bench: clock.cpp\n\tc++ -O1 -o $@ $<\n", "clock.cpp": OWN_CLOCK, ".gitignore": "bench\n"})
