@@ -146,6 +146,14 @@ def test_ignored_data_that_a_benchmark_misses_is_no_pass(theirs, script, kept, m
     assert result.code == 0, result.out + result.err
 
 
+def test_a_package_file_that_another_build_left_is_no_missing_data(theirs):
+    settings = toml("node out/cost.js", build="mkdir -p out && cp cost.js out")
+    commit(theirs, {"cost.js": 'console.log("METRIC cost=1");', ".gitignore": "out\n", "bench.toml": settings})
+    commit(theirs, {"other.c": "int other;\n", "out/package.json": "{}"})
+    result = gate(theirs)
+    assert result.code == 0, result.out + result.err
+
+
 def test_outputs_and_the_files_of_tools_are_no_missing_data(theirs):
     script = "ls node_modules __pycache__ .venv/bin data/absent >/dev/null 2>&1; test -e out.txt; echo 1 >out.txt; rm out.txt; echo METRIC cost=1"
     ignored = ["node_modules/a", "__pycache__/a", ".venv/bin/a", "data/present", "out.txt"]

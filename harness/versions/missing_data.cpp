@@ -27,6 +27,8 @@ bool belongs_to_tool(const fs::path& path) {
       ".DS_Store", ".asv",        ".benchmarks", ".codspeed",     ".git",          ".gradle",    ".hypothesis",
       ".idea",     ".mypy_cache", ".nox",        ".pytest_cache", ".ruff_cache",   ".tox",       ".venv",
       ".vscode",   "__pycache__", "criterion",   "node_modules",  "site-packages", "pyvenv.cfg", "venv"};
+  // Node looks for this file in each folder above a script, and the build of another commit may have left one there.
+  if (path.filename() == "package.json") return true;
   return std::any_of(path.begin(), path.end(), [](const fs::path& part) {
     return names.contains(part) || part.extension() == ".egg-info" || part.extension() == ".pyc" ||
            part.string().starts_with("swarmperf");
