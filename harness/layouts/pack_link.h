@@ -15,6 +15,8 @@ pack_link() (
   shift
   for argument; do
     shift
+    # CMake asks for this file by a relative path, which a later link doesn't have.
+    case $argument in *--dependency-file=*) argument=${argument%%--dependency-file=*}--dependency-file=/dev/null ;; esac
     if [ "$is_output" ]; then is_output=; elif [ "$argument" = -o ]; then is_output=yes; else set -- "$@" "$argument"; fi
   done
   work=$(mktemp -d) || exit
