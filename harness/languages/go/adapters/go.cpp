@@ -80,8 +80,15 @@ bool supports_alternation(Command command, const Limits& limits) {
   return (outcome.errors + outcome.output).find("alternation 1 of") != std::string::npos;
 }
 
+bool builds_for_webassembly(const Command& command) {
+  const char* const inherited = std::getenv("GOARCH");
+  return (inherited != nullptr && std::string_view(inherited) == "wasm") ||
+         std::ranges::any_of(command.arguments, [](const std::string& word) { return word.contains("GOARCH=wasm"); });
+}
+
 // Returns the value of -cpu in the command, or else GOMAXPROCS from the environment, or "".
 std::string configured_processors(const Command& command) {
+  if (builds_for_webassembly(command)) return "1";  // Go would crash when it tries to start a second thread.
   const auto& arguments = command.arguments;
   for (std::size_t i = 0; i < arguments.size(); ++i) {
     for (const std::string option : {"-cpu", "--cpu", "-test.cpu", "--test.cpu"}) {
