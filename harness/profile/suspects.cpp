@@ -12,7 +12,9 @@
 #include "harness/source/file_kinds.h"
 #include "harness/source/functions.h"
 #include "harness/source/outline.h"
+#include "harness/source/type_members.h"
 #include "harness/source/words.h"
+#include "harness/support/accepted_folder.h"
 #include "harness/versions/benchmark_files.h"
 
 namespace harness {
@@ -28,7 +30,8 @@ struct SuspectRank {
   bool matches_symptom = false;
   bool is_near_extra_time = false;
   bool looks_expensive = false;
-  double line_share = 0;  // a fraction of the new version's samples
+  bool loses_something = false;  // a compiler's option, or a type's alignment
+  double line_share = 0;         // a fraction of the new version's samples
   bool is_added = false;
 
   auto operator<=>(const SuspectRank&) const = default;
@@ -42,7 +45,8 @@ struct RankedEdit {
 // Comments, braces and the like cost no time.
 bool may_cost_time(const ChangedLines::Edit& edit) {
   return std::ranges::any_of(edit.text, [](unsigned char c) { return std::isalnum(c) != 0; }) &&
-         !is_comment_line(edit.file, edit.text) && !is_document(edit.file);
+         !is_comment_line(edit.file, edit.text) && !is_document(edit.file) &&
+         !("/" + edit.file).contains("/" + std::string(accepted_folder) + "/");
 }
 
 // Whether the file determines how programs are built, or with which dependencies.
@@ -53,16 +57,40 @@ bool configures_build(const std::filesystem::path& file) {
   return std::regex_match(file.filename().string(), name);
 }
 
-// Whether a line that isn't code is of a kind that's written for speed: a compiler's option, or a database's index.
-bool tunes_speed(const ChangedLines::Edit& edit) {
-  constexpr std::size_t max_length = 400;  // The library's regular expressions recurse over each character.
-  static const std::regex option(
-      R"((^|[^\w-])-(O[0-3gsz]?\b|f[a-z]|m(arch|tune|avx|sse)|gcflags|race|X[Xm])|NDEBUG|)"
-      R"(BUILD_TYPE|buildtype|opt-level|\blto\b|codegen-units|debug-assertions|overflow-checks)");
+constexpr std::size_t max_searched_length = 400;  // The library's regular expressions recurse over each character.
+
+// Returns the options on a line that passes some to a compiler or a linker. Warnings don't change the code.
+std::set<std::string> compiler_options_in(const std::string& line) {
+  static const std::regex passes_options(
+      R"(flags|opt(ion)?s|definitions|args|cc\b|\+\+|cxx|clang|rustc|go |java |^\W*-)", std::regex::icase);
+  static const std::regex option(R"((?:^|[\s"'(=;:])(-(?!W[a-z-]+(?![,a-z-]))[A-Za-z][^\s"');>]*))");
+  const std::string text = line.substr(0, max_searched_length);
+  std::set<std::string> options;
+  if (!std::regex_search(text, passes_options)) return options;
+  for (std::sregex_iterator match(text.begin(), text.end(), option), end; match != end; ++match)
+    options.insert(match->str(1));
+  return options;
+}
+
+// The text of a changed line in both versions. It's "" in a version that lacks the line.
+struct EditedText {
+  std::string before, after;
+
+  bool matches(const std::regex& pattern) const {
+    return std::regex_search(before.substr(0, max_searched_length), pattern) ||
+           std::regex_search(after.substr(0, max_searched_length), pattern);
+  }
+};
+
+// Whether an edit outside of the code is of a kind that decides speed: it changes how the code is compiled, or a
+// database's index.
+bool tunes_speed(const std::string& file, const EditedText& text) {
+  static const std::regex setting(
+      R"(NDEBUG|BUILD_TYPE|buildtype|opt-level|\blto\b|codegen-units|debug-assertions|overflow-checks)");
   static const std::regex index(R"(\b(index|primary key|pragma)\b)", std::regex::icase);
-  const std::string text = std::string(edit.text, 0, max_length);
-  return edit.file.ends_with(".sql") ? std::regex_search(text, index)
-                                     : configures_build(edit.file) && std::regex_search(text, option);
+  if (file.ends_with(".sql")) return text.matches(index);
+  return configures_build(file) &&
+         (text.matches(setting) || compiler_options_in(text.before) != compiler_options_in(text.after));
 }
 
 // Splits "mu.RLock(readFileSync)" into lower-case parts such as "lock" and "sync", and looks for one of `wanted`.
@@ -122,8 +150,8 @@ class SuspectRanking {
     }
   }
 
-  SuspectRank rank(const ChangedLines::Edit& edit) {
-    SuspectRank rank = is_source_file(edit.file) ? rank_of_code(edit) : rank_of_other_file(edit);
+  SuspectRank rank(const ChangedLines::Edit& edit, const EditedText& text) {
+    SuspectRank rank = is_source_file(edit.file) ? rank_of_code(edit, text) : rank_of_other_file(edit, text);
     rank.is_added = !edit.is_removed;
     return rank;
   }
@@ -131,27 +159,36 @@ class SuspectRanking {
  private:
   using Shares = std::array<double, 2>;  // the fractions of all samples in the old and in the new version
 
-  SuspectRank rank_of_other_file(const ChangedLines::Edit& edit) const {
-    const bool is_read = clues_.files.contains(edit.file), is_tuning = tunes_speed(edit);
+  SuspectRank rank_of_other_file(const ChangedLines::Edit& edit, const EditedText& text) const {
+    const bool is_read = clues_.files.contains(edit.file), is_tuning = tunes_speed(edit.file, text);
+    const bool loses_option = !std::ranges::includes(compiler_options_in(text.after), compiler_options_in(text.before));
     const bool is_hidden = edit.file.starts_with('.') && !configures_build(edit.file);  // such as a CI job
     return {.reach = is_read || is_tuning          ? LineReach::certainly
                      : configures_build(edit.file) ? LineReach::possibly
                      : is_hidden                   ? LineReach::never
                                                    : LineReach::unlikely,
             .is_near_extra_time = is_tuning,
-            .looks_expensive = is_tuning};
+            .looks_expensive = is_tuning,
+            .loses_something = is_tuning && loses_option};
   }
 
-  SuspectRank rank_of_code(const ChangedLines::Edit& edit) {
+  SuspectRank rank_of_code(const ChangedLines::Edit& edit, const EditedText& text) {
     constexpr double min_extra_share = 0.25;
     const auto [lacks, is_new] = lacks_.try_emplace(edit.file);
     if (is_new) lacks->second = contents_->lacks(edit.file);
     if (lacks->second) return {};
-    const SourceFunction* const function =
-        outline_of(!edit.is_removed, edit.file).function_at(edit.is_removed ? edit.old_number : edit.number);
+    const int number = edit.is_removed ? edit.old_number : edit.number;
+    const SourceFunction* const function = outline_of(!edit.is_removed, edit.file).function_at(number);
+    // The layout of a type matters to all code that uses one of its members.
+    const std::set<std::string> members =
+        function == nullptr && is_compiled_source(edit.file)
+            ? members_laid_out_by(profiles_.lines_of(!edit.is_removed, edit.file), number)
+            : std::set<std::string>();
+    std::set<std::string> names = function != nullptr ? std::set{function->name} : names_defined_by(edit.text);
+    names.insert_range(members);
     // A constant, or a function that was inlined, has no samples of its own. The code that uses it does.
     std::optional<double> users_share;
-    for (const std::string& name : function != nullptr ? std::set{function->name} : names_defined_by(edit.text)) {
+    for (const std::string& name : names) {
       for (const auto& [file, share] : users_[name]) {
         if (contents_->sees(file, edit.file)) users_share = std::max(users_share.value_or(0), share);
       }
@@ -168,7 +205,9 @@ class SuspectRanking {
     return {.reach = reach,
             .matches_symptom = clues_.waits_longer ? waits : clues_.allocates_more && (allocates || is_in_allocator),
             .is_near_extra_time = share >= min_extra_share,
-            .looks_expensive = allocates || waits || looks_like_more_work(edit.text),
+            .looks_expensive =
+                allocates || waits || looks_like_more_work(text.before + " " + text.after) || !members.empty(),
+            .loses_something = text.before.contains("align") && !text.after.contains("align"),
             .line_share = is_sampled ? line->second : 0};
   }
 
@@ -256,10 +295,17 @@ std::vector<Suspect> find_suspects(const ChangedLines& changes, const ComparedPr
   SuspectRanking ranking(profiles, clues);
   std::vector<RankedEdit> candidates;
   LineReach best_code = LineReach::unlikely;
-  for (const ChangedLines::Edit& edit : changes.edits()) {
+  const std::vector<ChangedLines::Edit> edits = changes.edits();
+  std::map<std::pair<std::string, int>, std::string> replaced;  // the old text of each new line
+  for (const ChangedLines::Edit& edit : edits) {
+    const auto replacement = edit.is_removed ? changes.replacement_of(edit.file, edit.old_number) : std::nullopt;
+    if (replacement) replaced[{edit.file, replacement->number}] += edit.text + " ";
+  }
+  for (const ChangedLines::Edit& edit : edits) {
     const bool is_code = is_source_file(edit.file);
     if (!may_cost_time(edit) || (is_code && profiles.lines_of(true, edit.file).empty())) continue;
-    const SuspectRank rank = ranking.rank(edit);
+    const SuspectRank rank = ranking.rank(
+        edit, edit.is_removed ? EditedText{edit.text, ""} : EditedText{replaced[{edit.file, edit.number}], edit.text});
     if (rank.reach != LineReach::never) candidates.push_back({edit, rank});
     if (is_code) best_code = std::max(best_code, rank.reach);
   }
