@@ -33,7 +33,7 @@ END_TO_END_WORDS = {
     "builds": "build checkouts",
     "compare": "gate sessions policy accept metrics leaks memory shared_core",
     "config": "policy refusals",
-    "discovery": "init",
+    "discovery": "init emscripten",
     "formats": "result_files imported_histories suites",
     "gate": "policy fail_on accept long_runs",
     "git": "checkouts branches versions",

@@ -49,6 +49,42 @@ class Reader {
   std::size_t at_ = 0;
 };
 
+std::vector<std::string> read_imported_functions(Reader& in) {
+  std::vector<std::string> functions;
+  const auto skip_limits = [&] {
+    const bool has_maximum = (in.byte() & 1) != 0;
+    in.number();
+    if (has_maximum) in.number();
+  };
+  for (std::uint64_t remaining = in.number(); remaining > 0; --remaining) {
+    in.name();
+    const std::string name = in.name();
+    switch (in.byte()) {
+      case 0:
+        in.number();
+        functions.push_back(name);
+        break;
+      case 1:
+        in.byte();
+        skip_limits();
+        break;
+      case 2:
+        skip_limits();
+        break;
+      case 3:
+        in.take(2);
+        break;
+      case 4:
+        in.byte();
+        in.number();
+        break;
+      default:
+        throw_damaged_wasm();
+    }
+  }
+  return functions;
+}
+
 class ObjectReader {
  public:
   explicit ObjectReader(std::string_view bytes) {
@@ -79,7 +115,7 @@ class ObjectReader {
     if (id == type) {
       read_types(in);
     } else if (id == import) {
-      read_imports(in);
+      imported_ = read_imported_functions(in);
     } else if (id == code) {
       code_ = {section_index, object.pieces.size(), {}};
       for (std::uint64_t remaining = in.number(); remaining > 0; --remaining) read_piece(in, code_, true);
@@ -106,40 +142,6 @@ class ObjectReader {
       std::string text(1, char(in.byte()));
       for (int list = 0; list < 2; ++list) text += std::string(in.take(in.number())) + ';';
       object.types.push_back(text);
-    }
-  }
-
-  void read_imports(Reader& in) {
-    const auto skip_limits = [&] {
-      const bool has_maximum = (in.byte() & 1) != 0;
-      in.number();
-      if (has_maximum) in.number();
-    };
-    for (std::uint64_t remaining = in.number(); remaining > 0; --remaining) {
-      in.name();
-      const std::string name = in.name();
-      switch (in.byte()) {
-        case 0:
-          in.number();
-          imported_.push_back(name);
-          break;
-        case 1:
-          in.byte();
-          skip_limits();
-          break;
-        case 2:
-          skip_limits();
-          break;
-        case 3:
-          in.take(2);
-          break;
-        case 4:
-          in.byte();
-          in.number();
-          break;
-        default:
-          throw_damaged_wasm();
-      }
     }
   }
 
@@ -278,7 +280,48 @@ class ObjectReader {
   bool is_linkable_ = false;
 };
 
+// Reads the custom section "name", and returns the names of functions by their indices.
+std::map<std::uint64_t, std::string> read_function_names(Reader& in) {
+  constexpr std::uint8_t function_names = 1;
+  std::map<std::uint64_t, std::string> names;
+  while (!in.is_at_end()) {
+    const std::uint8_t id = in.byte();
+    Reader part(in.take(in.number()));
+    for (std::uint64_t remaining = id == function_names ? part.number() : 0; remaining > 0; --remaining) {
+      const std::uint64_t index = part.number();
+      names[index] = part.name();
+    }
+  }
+  return names;
+}
+
 }  // namespace
+
+WasmSizes read_wasm_sizes(std::string_view bytes) {
+  Reader file(bytes);
+  if (file.take(wasm_start.size()) != wasm_start) throw_damaged_wasm();
+  file.take(4);  // the version
+  WasmSizes sizes;
+  std::size_t imported_functions = 0;
+  std::vector<std::uint64_t> bodies;
+  std::map<std::uint64_t, std::string> names;
+  while (!file.is_at_end()) {
+    const std::uint8_t id = file.byte();
+    const std::string_view content = file.take(file.number());
+    Reader in(content);
+    const std::string section = id == code ? "code" : id == data ? "data" : id == custom ? in.name() : "tables";
+    sizes.sections[section] += content.size();
+    if (id == import) imported_functions = read_imported_functions(in).size();
+    if (id == custom && section == "name") names = read_function_names(in);
+    for (std::uint64_t remaining = id == code ? in.number() : 0; remaining > 0; --remaining)
+      bodies.push_back(in.take(in.number()).size());
+  }
+  for (const auto& [index, name] : names) {
+    if (index >= imported_functions && index - imported_functions < bodies.size())
+      sizes.functions[name] += bodies[index - imported_functions];
+  }
+  return sizes;
+}
 
 WasmObject read_wasm_object(std::string_view bytes) { return std::move(ObjectReader(bytes).object); }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -46,5 +47,13 @@ inline constexpr std::uint8_t wasm_type_reference = 6;  // R_WASM_TYPE_INDEX_LEB
 
 // Throws std::runtime_error with the reason if the file is damaged or already linked.
 WasmObject read_wasm_object(std::string_view bytes);
+
+// The bytes of a module's parts, by their names. Only a module with a section "name" has those of its functions.
+struct WasmSizes {
+  std::map<std::string, std::uint64_t> sections, functions;
+};
+
+// Also reads a linked module. Throws std::runtime_error if it's damaged.
+WasmSizes read_wasm_sizes(std::string_view bytes);
 
 }  // namespace harness

@@ -87,8 +87,9 @@ class CleanCheckout {
         return {.problem = problem};  // Nothing has tried it yet.
       // The trial of a suite that can't even be listed still shows what it looked for.
       if (!problem.empty()) {
-        const SuiteSpec& users = *std::ranges::find(config_.suites, suite.name, &SuiteSpec::name);
-        if (!list(users, arm.listing).empty()) continue;  // The checkout isn't to blame.
+        const auto users = std::ranges::find(config_.suites, suite.name, &SuiteSpec::name);
+        if (users == config_.suites.end() || !list(*users, arm.listing).empty())
+          continue;  // The checkout isn't to blame.
         if (result.problem.empty()) result.problem = problem;
       }
       result.needs_separate_folders |= uses_build_folder(arm);

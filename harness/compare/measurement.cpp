@@ -9,6 +9,7 @@
 #include "harness/compare/acceptance_notes.h"
 #include "harness/compare/edited_benchmarks.h"
 #include "harness/compare/metrics/metric_declarations.h"
+#include "harness/compare/module_growth.h"
 #include "harness/compare/result_rows.h"
 #include "harness/compare/selected_benchmarks.h"
 #include "harness/compare/times/plain_pairs.h"
@@ -122,6 +123,7 @@ MeasuredComparison judge_rows(const ComparisonContext& context, const PlannedCom
     if (const auto missed = apply_precision(*context.request.precision, rows.evidence, verdicts))
       rows.notes.add(*missed);
   }
+  explain_module_growth(verdicts, context.sides);
   if (rows.signal) {
     mark_as_stopped(verdicts, "at a signal");
     for (const Cause& cause : paired.causes) set_cause(verdicts, cause);

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "harness/config/loop_rules.h"
+#include "harness/config/module_sizes.h"
 #include "harness/config/server_settings.h"
 #include "harness/config/toml_reader.h"
 #include "harness/process/starting/built_by.h"
@@ -224,6 +225,14 @@ Config parse_config(const std::string& text, const std::string& path, const std:
     }
   }
   top.refuse_unknown_keys();
+  // A project without benchmarks may only have modules, which init names as its artefacts.
+  if (config.suites.empty()) {
+    for (const std::string& artefact : config.build.artefacts) {
+      if (!artefact.ends_with(".wasm") || artefact.contains('*')) continue;
+      config.suites.push_back(size_suite_of(artefact));
+      config.suites.back().folder = folder;
+    }
+  }
   if (config.suites.empty() && without == WithoutSuites::refused) {
     throw Error(Exit::usage,
                 path +

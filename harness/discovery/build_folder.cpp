@@ -11,7 +11,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* own_build_folder = "build-swarmperf";  // used if `build` holds the user's own files
 constexpr const char* marker_file = ".swarmperf";
 
 }  // namespace

@@ -5,6 +5,8 @@
 
 namespace setup {
 
+inline constexpr const char* own_build_folder = "build-swarmperf";  // used if `build` belongs to the user
+
 // Returns a folder that is safe to reconfigure: it contains neither the user's own build nor any sources.
 std::string free_build_folder();
 

@@ -17,8 +17,9 @@ struct Search {
   bool has_native = true;                         // if false, C and C++ are skipped
   std::vector<std::string> cmake_arguments = {};  // extra arguments that the project needs
   std::function<void(const std::string&)> say = [](const std::string&) {};
-  TakenNames taken = {};     // the names of the benchmarks found so far
-  std::string program = {};  // the program that the user named as a suite, if the project has to build it
+  TakenNames taken = {};                   // the names of the benchmarks found so far
+  std::string program = {};                // the program that the user named as a suite, if the project has to build it
+  std::vector<std::string> commands = {};  // those that build the suites found so far
   // Tries to run the build commands in the cache, so that the gate can reuse the result. Returns whether the project's
   // folder now has the products. If not, the caller builds them in that folder.
   std::function<bool(const std::vector<std::string>& commands, const std::vector<std::string>& products)> build_shared =

@@ -34,6 +34,7 @@ void merge_recipe(Recipe& combined, Recipe part) {
   append(combined.suites, part.suites);
   append(combined.left_out, part.left_out);
   append(combined.remarks, part.remarks);
+  append(combined.modules, part.modules);
   append_new(combined.preparation.packages, part.preparation.packages);
   append_new(combined.preparation.commands, part.preparation.commands);
   for (const SetupAction& action : part.preparation.actions) {
@@ -75,8 +76,8 @@ EcosystemRegistration::EcosystemRegistration(Ecosystem ecosystem) {
 }
 
 bool Recipe::has_suite() const {
-  return sure &&
-         std::any_of(suites.begin(), suites.end(), [](const FoundSuite& suite) { return suite.problem.empty(); });
+  const auto is_usable = [](const FoundSuite& suite) { return suite.problem.empty(); };
+  return sure && (!modules.empty() || std::ranges::any_of(suites, is_usable));
 }
 
 std::string Recipe::problem() const {
@@ -99,6 +100,7 @@ Recipe recipe_here(Search search) {
   for (const Ecosystem& ecosystem : ecosystems) {
     if (ecosystem.builds_native && (has_native || !search.has_native)) continue;
     if (ecosystem.is_last_resort && combined.has_suite()) continue;
+    search.commands = combined.commands;
     Recipe recipe = search_ecosystem(ecosystem, search);
     if (recipe.what.empty()) continue;
     has_native = has_native || (ecosystem.builds_native && recipe.has_suite());

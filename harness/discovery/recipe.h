@@ -46,9 +46,10 @@ struct Recipe {
   bool has_build = true;                   // false if the build system is unknown
   bool sure = true;                        // false if nothing can be measured yet
   OwnTests tests = {};
-  std::string runner = {};  // the prefix that the user has to type before swarmperf, such as "uv run "
+  std::string runner = {};                // the prefix that the user has to type before swarmperf, such as "uv run "
+  std::vector<std::string> modules = {};  // the WebAssembly modules that the build makes
 
-  bool has_suite() const;  // whether any suite can be measured as it is
+  bool has_suite() const;  // whether any suite can be measured as it is, or the size of a module
   // Explains why nothing can be measured; "" if something can, or if the project simply has no benchmark.
   std::string problem() const;
 };

@@ -176,6 +176,8 @@ std::string config_text(const Recipe& recipe) { return config_text(recipe, {}); 
 std::string config_text(const Recipe& found, const std::vector<std::string>& data, bool separate_folders) {
   Recipe recipe = found;
   move_builds_to_suites(recipe);
+  // Without a suite, only these show that there's something to measure.
+  if (!std::ranges::contains(recipe.suites, "", &FoundSuite::problem)) append_new(recipe.artefacts, recipe.modules);
   return fmt::format(R"(# Settings for swarmperf. The page bench-toml.md of its manual describes all keys.
 schema = 1
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <iterator>
 #include <nlohmann/json.hpp>
 #include <numeric>
@@ -22,6 +23,7 @@
 #include "harness/process/process.h"
 #include "harness/process/protocol/declaration.h"
 #include "harness/process/protocol/duplicate_names.h"
+#include "harness/process/protocol/emscripten.h"
 #include "harness/process/protocol/google_benchmark.h"
 #include "harness/process/protocol/samples.h"
 #include "harness/process/scripts/printed_numbers.h"
@@ -190,8 +192,13 @@ PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, L
   std::string filter;
   for (const Benchmark& b : request_.benchmarks) filter += (filter.empty() ? "" : "|") + escaped(b.suite_name);
   command_.arguments.push_back("--benchmark_filter=^(" + filter + ")$");
-  command_.arguments.push_back("--benchmark_out=" + out_file_);
-  command_.arguments.push_back("--benchmark_out_format=json");
+  if (runs_with_emscripten(suite, listing)) {
+    command_.arguments.emplace_back("--benchmark_format=json");
+    command_.output = Command::Keep::whole;
+  } else {
+    command_.arguments.push_back("--benchmark_out=" + out_file_);
+    command_.arguments.push_back("--benchmark_out_format=json");
+  }
   if (listing.declared) command_.added["SWARMPERF_SOURCES"] = declaring_files(request_.benchmarks);
   if (!request_.sweep.empty()) {
     nlohmann::json sweep = nlohmann::json::array();
@@ -335,6 +342,7 @@ void PreparedLaunch::read_all(const Outcome& outcome, std::span<const Benchmark>
     launch.failure = ended;
     return;
   }
+  if (runs_with_emscripten(suite_, listing_)) std::ofstream(out_file_) << printed_benchmark_json(outcome.output);
   if (outcome.exit == 0 && whole_file(out_file_).value_or("").empty()) {
     const std::string said = last_words(outcome.errors);
     launch.failure = said.empty() ? "it wrote no results" : "it wrote no results; its last message: " + said;

@@ -12,8 +12,10 @@
 #include "harness/process/adapter.h"
 #include "harness/process/clocks/shared_core.h"
 #include "harness/process/errors/last_words.h"
+#include "harness/process/language.h"
 #include "harness/process/protocol/declaration.h"
 #include "harness/process/protocol/duplicate_names.h"
+#include "harness/process/protocol/emscripten.h"
 #include "harness/process/protocol/google_benchmark.h"
 #include "harness/process/protocol/samples.h"
 #include "harness/process/scripts/printed_numbers.h"
@@ -138,7 +140,14 @@ Listing own_listing(const SuiteSpec& suite, const std::vector<std::string>& lane
   // Many tools run their benchmarks to list them.
   if (const std::string failure = run_prepare(suite, command_to_start(suite, {})); !failure.empty())
     throw Error(Exit::benchmark, fmt::format("suite {}: {}", suite.name, failure));
+  const std::string module = emscripten_module_of(suite);
+  if (!module.empty() && (suite.kind == SuiteKind::catch2 || suite.kind == SuiteKind::nanobench)) {
+    throw Error(Exit::benchmark,
+                fmt::format("suite {}: {} can't be measured under Node; build it natively, or use Google Benchmark",
+                            suite.name, tool_of(suite.kind).title));
+  }
   if (suite.kind != SuiteKind::benchmark) return list_adapted(suite);
+  const bool has_emscripten = contains_google_benchmark(module);
   const RemovedFile out;
   Command command = command_to_start(suite, lane_arguments);
   // Newer versions list in the format that they print in. Only a version that has the flag gets it.
@@ -146,8 +155,9 @@ Listing own_listing(const SuiteSpec& suite, const std::vector<std::string>& lane
     return argument.starts_with("--benchmark_format=");
   });
   if (has_format) command.arguments.push_back("--benchmark_format=console");
-  command.arguments.insert(command.arguments.end(), {"--benchmark_list_tests=true", "--benchmark_out=" + out.path,
-                                                     "--benchmark_out_format=json"});
+  command.arguments.emplace_back("--benchmark_list_tests=true");
+  if (!has_emscripten)
+    command.arguments.insert(command.arguments.end(), {"--benchmark_out=" + out.path, "--benchmark_out_format=json"});
   command.output = Command::Keep::whole;
   const Limits limits{suite.limit_s, out.path, max_result_bytes, {}, suite.limit_from};
   const RunWithClock listed = run_with_clock(command, limits);
@@ -190,6 +200,10 @@ Listing own_listing(const SuiteSpec& suite, const std::vector<std::string>& lane
                               b.suite_name.size(), longest_name, b.suite_name.substr(0, 60)));
     }
     if (b.suite_name.find('\0') != std::string::npos) fail("its output is not a list of names");
+  }
+  if (has_emscripten) {
+    listing.lane = emscripten_platform;
+    for (Benchmark& b : listing.benchmarks) b.clock = wall_clock;
   }
   for (Benchmark& b : listing.benchmarks) b.twin = b.twin && (b.clock != wall_clock || listed.loads_clock);
   join_doubled(listing.benchmarks);

@@ -117,7 +117,14 @@ void read_location(const Slowdown& slowdown, const ExtraTime& located, ComparedS
   const bool is_doubtful = located.share < min_share_in_unedited_file || is_slowdown_of_script(slowdown);
   const std::vector<std::string>& lines = sources.head.lines_of(located.file);
   const bool is_unedited = !lines.empty() && lines == sources.base.lines_of(located.file);
-  const ExtraTime extra = is_doubtful && is_unedited ? ExtraTime{.missing = NoCause::unclear} : located;
+  ExtraTime extra = is_doubtful && is_unedited ? ExtraTime{.missing = NoCause::unclear} : located;
+  const auto is_unnamed = [](const StackSample& sample) {
+    return sample.running_function == unnamed_webassembly_function;
+  };
+  const std::vector<StackSample>& samples = found.profiles.head.samples;
+  const bool lacks_names = extra.function.empty() ? 4 * std::ranges::count_if(samples, is_unnamed) > std::ssize(samples)
+                                                  : extra.function == unnamed_webassembly_function;
+  if (lacks_names) extra = {.missing = NoCause::webassembly};
   Cause& cause = found.cause;
   cause.missing = extra.missing;
   cause.function = extra.function;

@@ -12,6 +12,7 @@
 #include "harness/model/platforms.h"
 #include "harness/pairing/batch_length.h"
 #include "harness/process/language.h"
+#include "harness/process/protocol/emscripten.h"
 #include "harness/process/starting/started_program.h"
 #include "harness/profile/cause_reading.h"
 #include "harness/profile/profiler.h"
@@ -164,6 +165,7 @@ class CauseSearch {
       cause.missing = NoCause::webassembly;
       return std::nullopt;
     }
+    if (runs_with_emscripten(task.head_arm->suite, task.head_arm->listing)) return SamplingMethod::script_hooks;
     if (is_webassembly(cause.lane) || language_of(task.head_arm->suite.kind).make_stack_sampler != nullptr)
       return method;
     for (const Arm* arm : {task.head_arm, task.base_arm}) {
@@ -284,7 +286,7 @@ std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPai
   for (const Slowdown& slowdown : slowdowns) {
     const auto is_related = [&](const Verdict* other) {
       // WebAssembly and native code may be built from different sources, and only the latter's profile has lines.
-      return is_webassembly(other->series.lane) == is_webassembly(slowdown.verdict->series.lane) &&
+      return is_native_platform(other->series.lane) == is_native_platform(slowdown.verdict->series.lane) &&
              have_common_cause(*other, *slowdown.verdict);
     };
     if (searched.size() == max_reported_causes || std::ranges::any_of(searched, is_related)) continue;

@@ -8,8 +8,11 @@
 #include "harness/model/figure.h"
 #include "harness/model/platforms.h"
 #include "harness/pairing/batch_length.h"
+#include "harness/pairing/call_cost.h"
 #include "harness/pairing/exclusive_runs.h"
 #include "harness/process/language.h"
+#include "harness/process/protocol/emscripten.h"
+#include "harness/profile/paused_code.h"
 #include "harness/profile/program_stack_sampler.h"
 #include "harness/stats/summary.h"
 #include "harness/support/error.h"
@@ -31,6 +34,13 @@ double log_ratio_of(const Launch& base, const Launch& head) {
   return Figure(after.series).turned(std::log(stats::median(after.values) / stats::median(before.values)));
 }
 
+// A tool that pauses its timer runs for longer than it's asked to.
+Task as_profiled_run(Task task, double run_s) {
+  constexpr double max_overrun_factor = 2;
+  const double timed_s = run_s * std::min(1.0, max_overrun_factor / overrun_factor(task.call_cost));
+  return has_plain_run(task) ? as_plain_run(std::move(task), timed_s) : task;
+}
+
 }  // namespace
 
 double timed_seconds_of(const Launch& launch) {
@@ -40,14 +50,15 @@ double timed_seconds_of(const Launch& launch) {
 
 Profiler::Profiler(Task task, SamplingMethod method, double run_s, ComparedSources& sources, Launcher& launcher,
                    ComparedProfiles& profiles)
-    : task_(has_plain_run(task) ? as_plain_run(std::move(task), run_s) : std::move(task)),
+    : task_(as_profiled_run(std::move(task), run_s)),
       arms_{*task_.base_arm, task_.head_arm != nullptr ? *task_.head_arm : *task_.base_arm},
-      method_(method),
+      method_(runs_with_emscripten(arms_[1].suite, arms_[1].listing) ? SamplingMethod::script_hooks : method),
+      run_s_(run_s),
       sources_(sources),
       launcher_(launcher),
       profiles_(profiles) {
   // Lockstep can't be sampled. On a shared core, the samples of a whole script would include the other's turns.
-  const bool takes_turns = task_.pairing == Pairing::lockstep || method == SamplingMethod::script_hooks;
+  const bool takes_turns = task_.pairing == Pairing::lockstep || method_ == SamplingMethod::script_hooks;
   if (takes_turns && task_.head_arm != nullptr) task_.pairing = Pairing::alternate;
   // Only the program as it was built has debug information; its copies with other layouts don't.
   for (Arm& arm : arms_) arm.suite.layouts.clear();
@@ -58,6 +69,7 @@ Profiler::Profiler(Task task, SamplingMethod method, double run_s, ComparedSourc
 
 std::unique_ptr<StackSampler> Profiler::make_sampler() {
   const SuiteKind kind = arms_[1].suite.kind;
+  if (runs_with_emscripten(arms_[1].suite, arms_[1].listing)) return std::make_unique<EmscriptenStackSampler>();
   if (method_ == SamplingMethod::script_hooks) return std::make_unique<ProgramStackSampler>(kind);
   if (is_webassembly(arms_[1].listing.lane)) return std::make_unique<HookStackSampler>();
   if (const auto make = language_of(kind).make_stack_sampler) return make();
@@ -96,6 +108,11 @@ std::vector<ProfiledLaunch> Profiler::take_round(std::optional<double> limit_s) 
     const double timed_s = std::max(timed_seconds_of(launches[side]), min_timed_s);
     round.push_back({launches[side], add_samples(*samplers[side], launches[side], timed_s, side == head)});
   }
+  // A calibration only notices long pauses, but the samples show all of them.
+  if (rounds_ == 0 && sampled_overrun_ > overrun_factor(task_.call_cost) && task_.operation_s > 0) {
+    task_.call_cost = {.timed_s = task_.operation_s, .untimed_s = task_.operation_s * (sampled_overrun_ - 1)};
+    task_ = as_profiled_run(std::move(task_), run_s_);
+  }
   ++rounds_;
   log_ratio_sum_ += log_ratio_of(launches[0], launches[head]);
   profiles_.is_reproduced = log_ratio_sum_ / double(rounds_) >= std::log(profiles_.ratio) / 3;
@@ -116,11 +133,13 @@ void Profiler::sample_beginning(double limit_s) {
 }
 
 StackProfile Profiler::add_samples(StackSampler& sampler, const Launch& launch, double timed_s, bool is_head) {
-  StackProfile taken = sampler.take(launch, timed_s);
+  StackProfile taken = sampler.take(launch, timed_s * overrun_factor(task_.call_cost));
   for (StackSample& sample : taken.samples) {
     if (sample.running_function.empty()) sample.running_function = name_of_innermost(sample.frames);
   }
   keep_project_paths(taken, is_head ? sources_.head : sources_.base);
+  const double overrun = leave_out_paused_samples(taken, is_head ? sources_.head : sources_.base);
+  sampled_overrun_ = std::max(sampled_overrun_, overrun);
   StackProfile& all = is_head ? profiles_.head : profiles_.base;
   for (StackSample sample : taken.samples) {
     for (SourceFrame& frame : sample.frames) frame.file = is_head ? frame.file : sources_.changes.new_path(frame.file);

@@ -47,6 +47,8 @@ class Profiler {
   Task task_;
   std::array<Arm, 2> arms_;  // base, head
   const SamplingMethod method_;
+  const double run_s_;
+  double sampled_overrun_ = 1;  // how many times as long the benchmark runs as it is timed
   ComparedSources& sources_;
   Launcher& launcher_;
   Random random_;

@@ -10,10 +10,12 @@
 #include "harness/impact/code_comparison.h"
 #include "harness/model/notices.h"
 #include "harness/model/platforms.h"
+#include "harness/pairing/call_cost.h"
 #include "harness/pairing/extrapolation.h"
 #include "harness/process/language.h"
 #include "harness/process/machine/background_load.h"
 #include "harness/process/machine/quiet_machine.h"
+#include "harness/process/protocol/emscripten.h"
 #include "harness/profile/cause_reading.h"
 #include "harness/profile/own_lines.h"
 #include "harness/profile/profile_summary.h"
@@ -45,7 +47,10 @@ constexpr Notice<double> profiled_on_busy_machine{
     "other programs used {:.0f} % of the processors meanwhile, so these times may be too high; the shares suffer less",
     {"others_percent"}};
 
-bool runs_webassembly(const Task& task) { return is_webassembly(task.base_arm->listing.lane); }
+bool runs_webassembly(const Task& task) {
+  const Arm& arm = *task.base_arm;
+  return is_webassembly(arm.listing.lane) || runs_with_emscripten(arm.suite, arm.listing);
+}
 
 bool samples_machine_code(const Task& task) {
   return !runs_webassembly(task) && language_of(task.base_arm->suite.kind).make_stack_sampler == nullptr;
@@ -98,8 +103,10 @@ class Profiling {
     Task task = request_.sides ? prepare_two_builds(new_session) : prepare_one_build(new_session);
     const auto claim = tools_.launcher.claim_machine([this](const std::string& line) { tools_.listener.say(line); });
     OpenSession session(tools_.store, new_session);
+    const CallCost head_cost = cost_of_new_calls(task);
     if (const Launch launch = calibrate(task, profiling_effort, tools_.launcher, random_); !launch.failure.empty())
       throw Error(Exit::benchmark, launch.side + ": " + launch.failure);
+    task.call_cost = std::ranges::max(task.call_cost, head_cost, {}, overrun_factor);
     result_.benchmark = task.base.name;
     result_.lane = task.base_arm->listing.lane;
     const BackgroundLoad load;
@@ -123,6 +130,16 @@ class Profiling {
     selected.filter = Filter({filter_for(benchmark_)});
     selected.own_only = true;
     return selected;
+  }
+
+  // A calibration only times the old version, but the new one may pause its timer for far longer.
+  CallCost cost_of_new_calls(Task task) {
+    if (task.head_arm == nullptr || task.head_arm->suite.kind != SuiteKind::benchmark) return {};
+    if (task.head_arm->listing.declared) return {};
+    task.base = task.head;
+    task.base_arm = task.head_arm;
+    calibrate(task, profiling_effort, tools_.launcher, random_);
+    return task.call_cost;
   }
 
   Task prepare_one_build(NewSession& new_session) {

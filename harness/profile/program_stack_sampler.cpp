@@ -96,4 +96,19 @@ StackProfile ProgramStackSampler::take(const Launch& launch, double timed_s) {
   return profile;
 }
 
+StackProfile EmscriptenStackSampler::take(const Launch& launch, double timed_s) {
+  // NOLINTNEXTLINE(bugprone-parent-virtual-call): the samples don't stand for the time of the whole process.
+  StackProfile profile = HookStackSampler::take(launch, timed_s);
+  // Google Benchmark can't read the processor's frequency there, and spends a second on an estimate.
+  const auto estimates_frequency = [](const SourceFrame& frame) {
+    return frame.function.contains("benchmark::CPUInfo") || frame.function.contains("benchmark::SleepFor");
+  };
+  std::erase_if(profile.samples, [&](const StackSample& sample) {
+    return !std::ranges::contains(sample.frames, webassembly_file, &SourceFrame::file) ||
+           std::ranges::any_of(sample.frames, estimates_frequency);
+  });
+  profile.has_untimed_work = total_weight(profile) > most_sampled_per_timed * timed_s;
+  return profile;
+}
+
 }  // namespace harness

@@ -28,7 +28,7 @@ void prepend_for_interpreters(Command& command, const std::filesystem::path& fol
                               const std::string& value, char separator);
 
 // The profile has no samples if no process loaded a hook.
-class ProgramStackSampler final : public HookStackSampler {
+class ProgramStackSampler : public HookStackSampler {
  public:
   // A server's hooks leave out its start and the time in which it waits for requests (SWARMPERF_SERVER).
   explicit ProgramStackSampler(SuiteKind kind) : is_server_(kind == SuiteKind::server) {}
@@ -38,6 +38,14 @@ class ProgramStackSampler final : public HookStackSampler {
 
  private:
   const bool is_server_;
+};
+
+// Samples a benchmarking tool that Emscripten has compiled. Node's start and the loading of the module are left out.
+class EmscriptenStackSampler final : public ProgramStackSampler {
+ public:
+  EmscriptenStackSampler() : ProgramStackSampler(SuiteKind::benchmark) {}
+
+  StackProfile take(const Launch& launch, double timed_s) override;
 };
 
 }  // namespace harness

@@ -10,7 +10,7 @@
 namespace harness {
 namespace {
 
-// Returns "" for a function that has no name. Its caller gets its time then.
+// Returns "" for the engine's own code, whose time goes to its caller.
 std::string wasm_function_name(std::string name) {
   if (name.starts_with('$')) name.erase(0, 1);
   // Binaryen writes "(" as "\28".
@@ -22,8 +22,8 @@ std::string wasm_function_name(std::string name) {
   const bool is_numbered =
       name.starts_with("wasm-function[") ||
       (name.starts_with("func") && is_digit(4) && name.find_first_not_of("0123456789", 4) == std::string::npos);
-  if (is_numbered || name.starts_with("js-to-wasm") || name.starts_with("wasm-to-js")) return "";
-  return function_name(name);
+  if (name.starts_with("js-to-wasm") || name.starts_with("wasm-to-js")) return "";
+  return is_numbered ? unnamed_webassembly_function : function_name(name);
 }
 
 }  // namespace

@@ -22,6 +22,8 @@ struct SourceFrame {
 
 // Stands for the file of a function in a WebAssembly module, because V8 only knows the function's name.
 inline constexpr const char* webassembly_file = "WebAssembly";
+// Stands for all functions of a module without names. Otherwise, the script that calls them would get their time.
+inline constexpr const char* unnamed_webassembly_function = "unnamed_wasm_function";
 
 // Identical samples may share an entry.
 struct StackSample {

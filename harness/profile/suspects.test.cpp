@@ -10,6 +10,7 @@
 
 #include "harness/git/git.h"
 #include "harness/profile/cause_search.h"
+#include "harness/profile/paused_code.h"
 #include "harness/profile/renames.h"
 #include "harness/profile/wasm_sources.h"
 #include "harness/source/functions.h"
@@ -118,6 +119,58 @@ TEST(Suspects, IncludeFlagsAndIndexesBesideEditedCode) {
     project.sample_in_both({"f", "a.c", 3});
     EXPECT_THAT(project.suspects(), ElementsAre(place, "a.c:2"));
   }
+}
+
+TEST(Suspects, BeginWithTheLineThatLostAnyOption) {
+  for (const char* option : {"-msimd128", "-ffast-math", "-DFAST_PATH=1", "-sINLINING_LIMIT=0"}) {
+    const EditedProject project(
+        {{"CMakeLists.txt", fmt::format("-project(a VERSION 1.4)\n+project(a VERSION 1.5)\n\n"
+                                        "-add_compile_options(-Wall -O2)\n+add_compile_options(-Wextra -O2)\n\n"
+                                        "+target_link_options(a PRIVATE -sMODULARIZE)\n\n"
+                                        "-target_compile_options(a PRIVATE -Wall {})\n"
+                                        "+target_compile_options(a PRIVATE -Wall)\n",
+                                        option)}});
+    EXPECT_THAT(project.suspects(), ElementsAre("CMakeLists.txt:7", "CMakeLists.txt:5", "CMakeLists.txt:1")) << option;
+  }
+}
+
+TEST(Suspects, AreNotTheOptionsOfOtherPrograms) {
+  EditedProject project({{"a.c", "int f() {\n+  n++;\n  return g();\n}\n"}, {"Makefile", "clean:\n+\trm -rf out\n"}});
+  project.sample_in_both({"f", "a.c", 3});
+  EXPECT_THAT(project.suspects(), ElementsAre("a.c:2", "Makefile:2"));
+}
+
+TEST(Suspects, IncludeTheLayoutOfATypeWhoseMembersAreHot) {
+  for (const auto& [type, place] :
+       {std::pair("-struct alignas(64) Stats {\n+struct Stats {\n  long tasks = 0;\n};\n", "a.h:1"),
+        std::pair("class Stats {\n public:\n  long tasks;\n+  char name[200];\n};\n", "a.h:4")}) {
+    EditedProject project({{"a.h", type + std::string("struct Cold {\n  int age;\n+  int size;\n};\n")},
+                           {"a.cpp", "#include \"a.h\"\nvoid count() {\n  all[0].tasks++;\n}\n"}});
+    project.sample_in_both({"count", "a.cpp", 3});
+    EXPECT_THAT(project.suspects(), ElementsAre(place));
+  }
+}
+
+TEST(Suspects, AreNeverAcceptedFiles) {
+  const ChangedLines changes(
+      "diff --git a/baselines/accepted/a.toml b/baselines/accepted/a.toml\n--- a/baselines/accepted/a.toml\n"
+      "+++ b/baselines/accepted/a.toml\n@@ -0,0 +1 @@\n+limit = 1\n");
+  ASSERT_EQ(changes.edits().size(), 1);
+  const EditedProject project({{"a.c", ""}});
+  EXPECT_THAT(find_suspects(changes, project.profiles, {}), testing::IsEmpty());
+}
+
+TEST(PausedLines, LieBetweenAStopAndAStartInOneBlock) {
+  const auto paused = [](const std::string& text) { return paused_lines(split_into_lines(text)); };
+  EXPECT_THAT(paused("for (auto _ : s) {\n  s.PauseTiming();\n  a();\n\n  b();\n  s.ResumeTiming();\n  c();\n}\n"),
+              ElementsAre(3, 4, 5));
+  EXPECT_THAT(paused("\tb.StopTimer()\n\tfill()\n\tb.StartTimer()\n\twork()\n"), ElementsAre(2));
+  // In each of these, work() is timed.
+  for (const char* text : {"\tif bad {\n\t\tb.StopTimer()\n\t}\n\twork()\n\tb.StartTimer()\n",
+                           "  if (rare) s.PauseTiming();\n  work();\n  if (rare) s.ResumeTiming();\n",
+                           "  s.PauseTiming(); fill(); s.ResumeTiming();\n  work();\n  s.ResumeTiming();\n",
+                           "  s.PauseTiming();\n  fill_and_resume(s);\n  work();\n}\n"})
+    EXPECT_THAT(paused(text), testing::IsEmpty()) << text;
 }
 
 TEST(Suspects, AreNoImportsIfOtherCodeChanged) {

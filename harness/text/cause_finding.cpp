@@ -29,7 +29,9 @@ std::string no_cause_text(const Cause& cause) {
     case NoCause::no_samples:
       return because("no sample fell into the project's own code" + (cause.detail.empty() ? "" : ": " + cause.detail));
     case NoCause::webassembly:
-      return because("WebAssembly is only profiled under Node, and if the module keeps its function names");
+      return because(
+          "WebAssembly is only profiled under Node, and if the module keeps its function names; with Emscripten, link "
+          "with --profiling-funcs");
     default:
       return because("the profile failed: " + cause.detail);
   }

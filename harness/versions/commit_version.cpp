@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "harness/builds/data_files.h"
+#include "harness/config/module_sizes.h"
 #include "harness/process/starting/started_program.h"
 #include "harness/versions/file_footprints.h"
 #include "harness/versions/target_suites.h"
@@ -27,6 +28,16 @@ void add_git_files(Manifest& manifest, const Repository& repository, const Check
   for (const std::string& folder : Repository::git_folders(checkout, "")) {
     for (const char* name : {"/HEAD", "/index"}) manifest[folder.substr(1) + name] = state;
   }
+}
+
+std::vector<SuiteSpec> with_size_suites(std::vector<SuiteSpec> suites, const Manifest& manifest,
+                                        const std::filesystem::path& project) {
+  for (const auto& [path, entry] : manifest) {
+    if (entry.is_tracked || entry.type != ManifestEntry::Type::file || !is_own_module(path)) continue;
+    const std::string module = std::filesystem::path(path).lexically_proximate(project);
+    if (!std::ranges::contains(suites, module, &SuiteSpec::name)) suites.push_back(size_suite_of(module));
+  }
+  return suites;
 }
 
 }  // namespace
@@ -85,11 +96,13 @@ Version built_version(Repository& repository, const Checkout& checkout, const Co
   std::optional<Manifest> manifest = read_manifest(folders.root);
   if (!manifest)
     throw Error(Exit::store, manifest_file(folders.root) + " is damaged; delete it, and the commit is built again");
+  const std::filesystem::path project = std::filesystem::path(built.folder).lexically_relative(folders.root);
+  const std::vector<SuiteSpec> suites = with_size_suites(config.suites, *manifest, project);
   add_git_files(*manifest, repository, checkout);
   auto footprints = std::make_shared<Footprints>(std::move(folders), std::move(*manifest));
   footprints->restore = built.restore;
   footprints->cached_build = built.cached;
-  return {built.build, started_in(config.suites, built.folder), std::move(footprints)};
+  return {built.build, started_in(suites, built.folder), std::move(footprints)};
 }
 
 bool is_commit_specific(const Error& error) {

@@ -13,6 +13,7 @@
 #include "harness/model/platforms.h"
 #include "harness/pairing/call_cost.h"
 #include "harness/pairing/groups.h"
+#include "harness/process/protocol/emscripten.h"
 
 namespace harness {
 namespace {
@@ -90,6 +91,7 @@ std::string why_heap_is_hidden(const Task& task) {
   for (const Arm* arm : {task.base_arm, task.head_arm}) {
     if (allocation_counter_of(arm->suite.kind) == nullptr || arm->suite.kind != task.base_arm->suite.kind)
       return fmt::format("swarmperf can't watch the heap of a suite of kind = \"{}\"", arm->suite.kind);
+    if (runs_with_emscripten(arm->suite, arm->listing)) return "swarmperf can't watch the heap of a WebAssembly module";
     if (arm->listing.declared && !is_native_platform(arm->listing.lane) && !arm->listing.reports_retention)
       return "its suite doesn't report retained memory";
   }

@@ -10,6 +10,7 @@
 #include "harness/discovery/trial_build.h"
 #include "harness/languages/cpp/init/cmake_benchmarks.h"
 #include "harness/languages/cpp/init/cmake_suites.h"
+#include "harness/languages/cpp/init/emscripten.h"
 #include "harness/process/starting/shell.h"
 
 namespace setup::cmake_ecosystem {
@@ -19,14 +20,6 @@ using namespace harness;
 namespace fs = std::filesystem;
 
 const std::vector<std::string> cmake_build_packages = {"g++", "cmake", "ninja-build", "lld"};
-
-std::vector<std::string> release_build_arguments(const std::vector<std::string>& more) {
-  std::vector<std::string> arguments = {release_build_argument};
-  // Prefer Ninja, because its link commands are used to randomise the code layout.
-  if (shell("ninja --version").exit == 0) arguments.insert(arguments.begin(), {"-G", "Ninja"});
-  arguments.insert(arguments.end(), more.begin(), more.end());
-  return arguments;
-}
 
 // Adds the suites of the CMake project in `folder` to the recipe, and returns whether there are any.
 bool add_cmake_suites(CMakeSuites found, const std::string& folder, Recipe& recipe) {
@@ -51,7 +44,8 @@ std::string links_benchmark_text(const std::vector<std::string>& names) {
 Recipe recipe_from_cmake(Search& search) {
   Recipe recipe;
   recipe.preparation.packages = cmake_build_packages;
-  const std::string build = free_build_folder();
+  // The project's own emcmake would fail in a folder that has the native compiler's settings.
+  const std::string build = files_naming_emscripten().empty() ? free_build_folder() : own_build_folder;
   const std::vector<std::string> arguments = release_build_arguments(search.cmake_arguments);
   const bool has_root_project = fs::exists("CMakeLists.txt");
   std::vector<std::string> projects;

@@ -169,7 +169,8 @@ std::vector<CMakeEntry> bool_options_in(const std::string& cache_file) {
 }  // namespace
 
 std::string configure_command(const CMakeRequest& request) {
-  std::string line = fmt::format("cmake -S {} -B {}", harness::quoted(request.source), harness::quoted(request.build));
+  std::string line = fmt::format("{}cmake -S {} -B {}", request.uses_emscripten ? "emcmake " : "",
+                                 harness::quoted(request.source), harness::quoted(request.build));
   for (const std::string& argument : request.arguments) line += " " + harness::quoted(argument);
   return line;
 }

@@ -33,6 +33,7 @@ struct CMakeProject {
 struct CMakeRequest {
   std::string source, build;
   std::vector<std::string> arguments;
+  bool uses_emscripten = false;
 };
 
 // Returns the command that configures the project, as it's written to bench.toml.

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <optional>
 #include <regex>
 #include <set>
@@ -280,6 +281,14 @@ void remove_contained_programs(std::vector<FoundSuite>& suites, const std::vecto
 
 }  // namespace
 
+std::vector<std::string> release_build_arguments(const std::vector<std::string>& more) {
+  std::vector<std::string> arguments = {release_build_argument};
+  // Prefer Ninja, because its link commands are used to randomise the code layout.
+  if (shell("ninja --version").exit == 0) arguments.insert(arguments.begin(), {"-G", "Ninja"});
+  arguments.insert(arguments.end(), more.begin(), more.end());
+  return arguments;
+}
+
 CMakeRequest without_needless_build_type(const CMakeRequest& release, const std::vector<std::string>& targets) {
   CMakeRequest plain = release;
   const auto build_type = std::ranges::find(plain.arguments, release_build_argument);
@@ -287,7 +296,8 @@ CMakeRequest without_needless_build_type(const CMakeRequest& release, const std:
   if (build_type == plain.arguments.end() || !may_optimise) return release;
   plain.arguments.erase(build_type);
   const TemporaryFolder build;
-  std::vector<CMakeExecutable> programs = query_cmake({plain.source, build.path, plain.arguments}).executables;
+  std::vector<CMakeExecutable> programs =
+      query_cmake({plain.source, build.path, plain.arguments, plain.uses_emscripten}).executables;
   if (!targets.empty())
     std::erase_if(programs, [&](const CMakeExecutable& one) { return std::ranges::count(targets, one.target) == 0; });
   const bool has_all = !programs.empty() && programs.size() >= targets.size();
@@ -300,12 +310,17 @@ CMakeSuites find_cmake_suites(const CMakeRequest& first, Search& search) {
   found.error = project.error;
   std::vector<std::string> targets, paths;
   for (const Candidate& candidate : candidates) {
+    if (first.uses_emscripten && candidate.kind == SuiteKind::command) continue;
     targets.push_back(candidate.target);
     paths.push_back(release.build + "/" + candidate.path);
-    found.suites.push_back({candidate.target, harness::quoted(paths.back()), "", candidate.kind});
+    const std::string command = (first.uses_emscripten ? "node " : "") + harness::quoted(paths.back());
+    found.suites.push_back({candidate.target, command, "", candidate.kind});
   }
+  std::ranges::copy_if(project.executables, std::back_inserter(found.other_programs),
+                       [&](const CMakeExecutable& program) { return !std::ranges::contains(targets, program.target); });
+  found.request = release;
   if (targets.empty()) return found;
-  const CMakeRequest request = without_needless_build_type(release, targets);
+  const CMakeRequest& request = found.request = without_needless_build_type(release, targets);
   if (request.arguments != release.arguments) query_cmake(request);
   found.packages = packages_of(project);
   add_unpackaged(project, found);

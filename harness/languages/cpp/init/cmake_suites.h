@@ -19,7 +19,12 @@ struct CMakeSuites {
   std::vector<std::string> data;             // unused
   std::string error;                         // why CMake failed, with a hint; or ""
   std::vector<std::string> unpackaged = {};  // the libraries that no Debian package provides here
+  CMakeRequest request = {};                 // with the options that the benchmarks need
+  std::vector<CMakeExecutable> other_programs = {};
 };
+
+// Returns the arguments of a release build, followed by `more`.
+std::vector<std::string> release_build_arguments(const std::vector<std::string>& more);
 
 // Removes our build type if the project optimises these targets by default, or all programs if there are no targets.
 // That's the build that its users get, and a release build would hide a change to it.

@@ -1,0 +1,110 @@
+"""Tests projects that Emscripten compiles for Node: what `init` sets up, and the sizes of their modules."""
+import random
+import shutil
+import subprocess
+
+import pytest
+from conftest import BENCH_CPP, WORK_H
+from test_init import add, config_of
+
+needs_emscripten = [pytest.mark.extended, pytest.mark.skipif(not shutil.which("emcc"), reason="not installed: emscripten")]
+AREA = "double area(double width, double height) { return width * height; }\n"
+LINK = "--no-entry -sEXPORTED_FUNCTIONS=_area"
+CMAKE = f"cmake_minimum_required(VERSION 3.20)\nproject(demo C)\nif(EMSCRIPTEN)\nadd_executable(demo demo.c)\ntarget_link_options(demo PRIVATE {LINK})\nendif()\n"
+BUILDS = {"cmake": {"CMakeLists.txt": CMAKE},
+          "make": {"Makefile": f"all:\n\ttrue\nweb: demo.c\n\temcc -O1 {LINK} demo.c -o demo.js\n"},
+          "npm": {"CMakeLists.txt": CMAKE, "package.json": '{"scripts": {"build": "emcmake cmake -B build && cmake --build build"}}'}}
+
+# It behaves like Google Benchmark without -sNODERAWFS, which can't write the file of --benchmark_out.
+PROGRAM = """const has = (flag) => process.argv.some((argument) => argument.startsWith(flag));
+if (has("--benchmark_out=")) process.exit(1);
+if (has("--benchmark_list_tests")) {
+  if (!has("--benchmark_filter")) console.log("first");
+} else {
+  const result = {name: "first", run_type: "iteration", iterations: 100000, real_time: 500, cpu_time: 500, time_unit: "ns"};
+  console.log("hello\\n" + JSON.stringify({context: {host_name: "emscripten"}, benchmarks: [result]}, null, 2));
+}
+"""
+
+
+def module_with(functions):
+    """Returns a module whose functions have these names and sizes, with just enough structure to be read."""
+    def sized(content):
+        return bytes([len(content) & 127 | 128, len(content) >> 7]) + content
+    code = bytes([len(functions)]) + b"".join(sized(random.Random(name).randbytes(size)) for name, size in functions.items())
+    names = bytes([len(functions)]) + b"".join(bytes([i]) + sized(name.encode()) for i, name in enumerate(functions))
+    return b"\0asm\1\0\0\0\x0a" + sized(code) + b"\0" + sized(sized(b"name") + b"\1" + sized(names))
+
+
+def gate_growth(project, parse_bytes):
+    settings = 'schema = 1\n[build]\ncommands = ["mkdir -p out/CMakeFiles && cp module out/demo.wasm && cp module out/CMakeFiles/a.wasm"]\n'
+    settings += '[[suite]]\nname = "other"\nkind = "command"\ncommand = "true"\n[gate]\ntolerance = "5%"\nfail_on = ["slower"]\n'
+    for size in 1000, parse_bytes:
+        (project.folder / "module").write_bytes(module_with({"print": 1000, "parse": size}))
+        add(project, {"bench.toml": settings})
+    gate = project.call("gate", "--base", "HEAD~1", "--json")
+    return gate.code, {row["benchmark"]: row for row in gate.json["results"] if row["benchmark"] != "other"}
+
+
+def test_a_larger_module_fails_the_gate_and_its_row_names_the_function(theirs):
+    code, rows = gate_growth(theirs, 1500)
+    assert code == 1 and set(rows) == {"out/demo.wasm/size", "out/demo.wasm/gzip"}, rows
+    row = rows["out/demo.wasm/size"]
+    assert (row["verdict"], row["head"] - row["base"]) == ("slower", 500) and "code +500 B; functions: parse +500 B" in row["note"], row
+
+
+def test_a_module_may_grow_within_the_tolerance(theirs):
+    code, rows = gate_growth(theirs, 1060)
+    assert code == 0 and rows["out/demo.wasm/size"]["head"] - rows["out/demo.wasm/size"]["base"] == 60, rows
+
+
+def add_program(project, kind="benchmark"):
+    add(project, {"speed.cjs": PROGRAM, "speed.wasm": "Could not compile benchmark re",
+                  "bench.toml": f'schema = 1\n[[suite]]\nname = "speed"\nkind = "{kind}"\ncommand = "node speed.cjs"\n'})
+
+
+def test_google_benchmark_needs_no_files_under_node(theirs):
+    add_program(theirs)
+    gate = theirs.call("gate", "--base", "HEAD", "--head", "HEAD", "--all", "--json")
+    assert [(row["benchmark"], row["lane"], row["head"]) for row in gate.json["results"]] == [("first", "node", pytest.approx(5e-7))], gate.err
+
+
+def test_catch2_under_node_is_refused_by_name(theirs):
+    add_program(theirs, "catch2")
+    listed = theirs.call("list")
+    assert listed.code != 0 and "Catch2 can't be measured under Node" in listed.err, listed.err
+
+
+@pytest.mark.parametrize("build", [pytest.param(name, marks=needs_emscripten) for name in BUILDS])
+def test_init_gates_the_size_of_a_module(theirs, build):
+    theirs.environment["NODE_PATH"] = "/usr/share/nodejs"  # Debian's Emscripten needs this with another Node.
+    add(theirs, BUILDS[build] | {"demo.c": AREA})
+    result = theirs.call("init", "--no-ci")
+    assert result.code == 0 and "the gate compares the size of" in result.out, result.out + result.err
+    assert not (theirs.folder / "build").exists() or build == "npm"
+    theirs.commit("measure")
+    add(theirs, {"demo.c": "#include <stdio.h>\n" + AREA.replace("return", 'printf("%f", width); return')})
+    gate = theirs.call("gate", "--base", "HEAD~1")
+    assert gate.code == 1 and "demo.wasm/size" in gate.out, gate.out + gate.err + config_of(theirs.folder)
+
+
+@pytest.mark.extended
+def test_init_says_if_the_webassembly_half_is_not_measured(theirs):
+    cmake = "cmake_minimum_required(VERSION 3.20)\nproject(demo CXX)\nif(EMSCRIPTEN)\nmessage(FATAL_ERROR \"needs zlib\")\nendif()\n"
+    cmake += "find_package(benchmark REQUIRED)\nadd_executable(speed work.cpp)\ntarget_link_libraries(speed benchmark::benchmark)\n"
+    add(theirs, {"CMakeLists.txt": cmake, "work.cpp": BENCH_CPP, "work.h": WORK_H})
+    result = theirs.call("init", "--no-ci")
+    assert result.code == 0 and "WebAssembly isn't measured" in result.out, result.out + result.err
+    assert not (theirs.folder / "build").exists(), "the project's own emcmake may need this folder"
+
+
+@pytest.mark.extended
+@pytest.mark.skipif(not shutil.which("go"), reason="not installed: go")
+def test_go_runs_as_webassembly(theirs):
+    root = subprocess.run(["go", "env", "GOROOT"], capture_output=True, text=True, check=True).stdout.strip()
+    theirs.environment["PATH"] += f":{root}/lib/wasm"
+    add(theirs, {"go.mod": "module example.org/shop\n\ngo 1.27\n",
+                 "shop_test.go": 'package shop\nimport "testing"\nfunc BenchmarkTotal(b *testing.B) { for b.Loop() {} }\n',
+                 "bench.toml": 'schema = 1\n[[suite]]\nname = "wasm"\nkind = "go"\ncommand = "env GOOS=js GOARCH=wasm go test ."\n'})
+    listed = theirs.call("list")  # Go's listing runs each benchmark.
+    assert listed.code == 0 and "BenchmarkTotal" in listed.out, listed.out + listed.err
