@@ -141,7 +141,9 @@ Listing own_listing(const SuiteSpec& suite, const std::vector<std::string>& lane
   if (const std::string failure = run_prepare(suite, command_to_start(suite, {})); !failure.empty())
     throw Error(Exit::benchmark, fmt::format("suite {}: {}", suite.name, failure));
   const std::string module = emscripten_module_of(suite);
-  if (!module.empty() && (suite.kind == SuiteKind::catch2 || suite.kind == SuiteKind::nanobench)) {
+  const bool is_other_cpp_tool =
+      suite.kind != SuiteKind::benchmark && &language_of(suite.kind) == &language_of(SuiteKind::benchmark);
+  if (!module.empty() && is_other_cpp_tool) {
     throw Error(Exit::benchmark,
                 fmt::format("suite {}: {} can't be measured under Node; build it natively, or use Google Benchmark",
                             suite.name, tool_of(suite.kind).title));
