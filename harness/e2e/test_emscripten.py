@@ -10,7 +10,8 @@ from test_init import add, config_of
 needs_emscripten = [pytest.mark.extended, pytest.mark.skipif(not shutil.which("emcc"), reason="not installed: emscripten")]
 AREA = "double area(double width, double height) { return width * height; }\n"
 LINK = "--no-entry -sEXPORTED_FUNCTIONS=_area"
-CMAKE = f"cmake_minimum_required(VERSION 3.20)\nproject(demo C)\nif(EMSCRIPTEN)\nadd_executable(demo demo.c)\ntarget_link_options(demo PRIVATE {LINK})\nendif()\n"
+CMAKE = "cmake_minimum_required(VERSION 3.20)\nproject(demo C)\n"
+CMAKE += f"if(EMSCRIPTEN)\nadd_executable(demo demo.c)\ntarget_link_options(demo PRIVATE {LINK})\nendif()\n"
 BUILDS = {"cmake": {"CMakeLists.txt": CMAKE},
           "make": {"Makefile": f"all:\n\ttrue\nweb: demo.c\n\temcc -O1 {LINK} demo.c -o demo.js\n"},
           "npm": {"CMakeLists.txt": CMAKE, "package.json": '{"scripts": {"build": "emcmake cmake -B build && cmake --build build"}}'}}
