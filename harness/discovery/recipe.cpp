@@ -25,6 +25,7 @@ void append(std::vector<T>& to, const std::vector<T>& more) {
 void merge_recipe(Recipe& combined, Recipe part) {
   if (!part.has_suite()) {  // keep its suites only to report their problems
     if (!part.obstacle.empty()) combined.left_out.push_back(part.what + ": " + part.obstacle);
+    append(combined.left_out, part.left_out);
     return append(combined.suites, part.suites);
   }
   if (combined.what.empty()) combined.build_folder = part.build_folder;
@@ -120,6 +121,7 @@ Recipe recipe_here(Search search) {
     if (!failed.empty()) return failed[0];
     Recipe recipe = unusable.empty() ? unknown_project() : unusable.front();
     if (recipe.suites.empty()) recipe.sure = false;
+    for (const Recipe& other : unusable) append_new(recipe.left_out, other.left_out);
     return recipe;
   }
   for (Recipe& recipe : unusable) {

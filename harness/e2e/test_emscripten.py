@@ -89,6 +89,12 @@ def test_init_gates_the_size_of_a_module(theirs, build):
     assert gate.code == 1 and "demo.wasm/size" in gate.out, gate.out + gate.err + config_of(theirs.folder)
 
 
+def test_init_does_not_fail_for_a_script_that_only_names_emscripten(theirs):
+    add(theirs, {"web.sh": "emcc demo.c\n"})
+    result = theirs.call("init", "--no-ci")
+    assert result.code == 0 and "WebAssembly isn't measured" in result.out, result.out + result.err
+
+
 @pytest.mark.extended
 def test_init_says_if_the_webassembly_half_is_not_measured(theirs):
     cmake = "cmake_minimum_required(VERSION 3.20)\nproject(demo CXX)\nif(EMSCRIPTEN)\nmessage(FATAL_ERROR \"needs zlib\")\nendif()\n"

@@ -161,11 +161,12 @@ Recipe find(Search& search) {
   }
   // A library may only support Emscripten, and link no module itself.
   if (recipe.obstacle.empty()) recipe.obstacle = "it makes no module that could be measured";
-  recipe.obstacle = fmt::format(
+  // Many projects only mention Emscripten, so init goes on without this build.
+  const std::string remark = fmt::format(
       "WebAssembly isn't measured, because {}; to gate a module's size, add its build to [build] commands in "
       "bench.toml",
       recipe.obstacle);
-  return recipe;
+  return {.what = recipe.what, .suites = recipe.suites, .left_out = {remark}, .has_build = false};
 }
 
 ECOSYSTEM({.rank = 1000, .find = find});
