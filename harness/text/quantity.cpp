@@ -42,7 +42,7 @@ Quantity amount_quantity(double difference, const Series& series) {
   return size;
 }
 
-Quantity ratio_quantity(double ratio, MetricKind kind) {
+Quantity ratio_quantity(double ratio, MetricKind kind, int decimals = 1) {
   const bool is_increase = ratio > 1;
   const double factor = is_increase ? ratio : 1 / ratio;
   if (std::isfinite(factor) && factor >= min_ratio_shown_as_factor) {
@@ -52,7 +52,7 @@ Quantity ratio_quantity(double ratio, MetricKind kind) {
     return {factor < 1e9 ? fmt::format("{:.0f}", factor) : fmt::format("{:.1e}", factor), suffix};
   }
   const double percent = 100 * (ratio - 1);
-  return {fmt::format("{:+.1f}", percent == 0 || std::abs(percent) < 0.05 ? 0.0 : percent), " %"};
+  return {fmt::format("{:+.{}f}", percent == 0 || std::abs(percent) < 0.05 ? 0.0 : percent, decimals), " %"};
 }
 
 }  // namespace
@@ -102,21 +102,23 @@ Quantity quantity(double value, const std::string& unit, bool utf8) {
   return {four_significant_digits(value * scale.times / scale.by), scale.unit};
 }
 
-Quantity change_quantity(double change, const Series& series, double base) {
+Quantity change_quantity(double change, const Series& series, double base, int percent_decimals) {
   const auto rate = ratio_of_rate(change, series, base);
   const Figure figure(series);
   change = figure.turned(change);
   if (std::isinf(base) && change != 0) return {"from inf"};
   if (std::isinf(change) && !figure.is_ratio()) return {change > 0 ? "to inf" : "to -inf"};
   if (figure.is_ratio() && std::isinf(std::exp(std::abs(change)))) return {change > 0 ? "from 0" : "to 0"};
-  if (rate) return ratio_quantity(std::max(*rate, 0.0), series.kind);  // A wide interval may reach below zero.
-  if (figure.is_ratio()) return ratio_quantity(std::exp(change), series.kind);
+  if (rate)
+    return ratio_quantity(std::max(*rate, 0.0), series.kind,
+                          percent_decimals);  // A wide interval may reach below zero.
+  if (figure.is_ratio()) return ratio_quantity(std::exp(change), series.kind, percent_decimals);
   if (series.kind == MetricKind::share) {
     const double points = 100 * change;
     return {fmt::format("{:+.1f}", points == 0 || std::abs(points) < 0.05 ? 0.0 : points), " points"};
   }
   if (series.judged && has_own_words(series)) {
-    if (base > 0 && base + change > 0) return ratio_quantity(1 + change / base, series.kind);
+    if (base > 0 && base + change > 0) return ratio_quantity(1 + change / base, series.kind, percent_decimals);
     return amount_quantity(change, series);
   }
   if (!is_long_unit(series.unit)) return {fmt::format("{:+g}", change)};

@@ -36,7 +36,7 @@ Quantity quantity(double value, const std::string& unit, bool utf8 = utf8_locale
 
 // Formats a Verdict's change from the old value `base`: +10.0 %, or -3 for a count. A factor of 100 or more is shown as
 // a factor, because every such decrease would read "-100.0 %". Changes from and to zero read "from 0" and "to 0".
-Quantity change_quantity(double change, const Series& series, double base);
+Quantity change_quantity(double change, const Series& series, double base, int percent_decimals = 1);
 
 // Returns a text such as "82.19 → 89.40 µs". `between` includes its spaces.
 std::string joined(const Quantity& first, const std::string& between, const Quantity& second);

@@ -16,7 +16,8 @@ constexpr double unknown_points = std::numeric_limits<double>::infinity();
 
 // Returns infinity for a change that isn't shown in per cent, such as one of 100 times.
 double percent_of_change(const std::optional<double>& change, const Verdict& v) {
-  const Quantity shown = change ? change_quantity(*change, v.series, v.base_median.value_or(0)) : Quantity();
+  constexpr int decimals = 9;  // With one, -4.49 % would first become -4.5 %, and then -5 %.
+  const Quantity shown = change ? change_quantity(*change, v.series, v.base_median.value_or(0), decimals) : Quantity();
   return shown.unit == " %" ? std::strtod(shown.number.c_str(), nullptr) : unknown_points;
 }
 

@@ -25,6 +25,11 @@ TEST(Rounding, FollowsTheIntervalOfAChange) {
   EXPECT_EQ(change_with_interval(177, 143, 217), "180x slower [140x slower, 220x slower]");
 }
 
+TEST(Rounding, RoundsAChangeOnlyOnce) {
+  EXPECT_EQ(change_with_interval(0.9551, 0.7951, 1.1049), "-4 % [-20 %, +10 %]");
+  EXPECT_EQ(change_with_interval(2.9496, 2.71, 3.24), "2.9x slower [2.7x slower, 3.2x slower]");
+}
+
 TEST(Rounding, FollowsTheIntervalOfATime) {
   EXPECT_EQ(quantity_within(57.64e-6, 21e-6, "s", false).text(), "58 us");
   EXPECT_EQ(quantity_within(57.64e-6, 2e-6, "s", false).text(), "57.6 us");
