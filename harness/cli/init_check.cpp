@@ -11,6 +11,7 @@
 
 #include "harness/builds/committed_programs.h"
 #include "harness/config/config.h"
+#include "harness/config/module_sizes.h"
 #include "harness/git/git.h"
 #include "harness/process/protocol/strict_listing.h"
 #include "harness/support/script_files.h"
@@ -81,15 +82,15 @@ class CleanCheckout {
     for (const std::string& path : config_.build.data) std::erase(missing, path);
     CleanCheckoutResult result;
     for (const SuiteSpec& suite : version_.suites) {
+      if (is_size_suite(suite)) continue;
       Arm arm = {suite, {}, {}};
       std::string problem = list(suite, arm.listing);
       if (!problem.empty() && suite.kind == SuiteKind::server)
         return {.problem = problem};  // Nothing has tried it yet.
       // The trial of a suite that can't even be listed still shows what it looked for.
       if (!problem.empty()) {
-        const auto users = std::ranges::find(config_.suites, suite.name, &SuiteSpec::name);
-        if (users == config_.suites.end() || !list(*users, arm.listing).empty())
-          continue;  // The checkout isn't to blame.
+        const SuiteSpec& users = *std::ranges::find(config_.suites, suite.name, &SuiteSpec::name);
+        if (!list(users, arm.listing).empty()) continue;  // The checkout isn't to blame.
         if (result.problem.empty()) result.problem = problem;
       }
       result.needs_separate_folders |= uses_build_folder(arm);

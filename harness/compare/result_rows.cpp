@@ -13,6 +13,7 @@
 #include "harness/compare/times/core_sharing_notes.h"
 #include "harness/compare/times/server_checks.h"
 #include "harness/compare/times/suspicious_speedups.h"
+#include "harness/compare/unbuilt_webassembly.h"
 #include "harness/gate/policy.h"
 #include "harness/impact/changed_files.h"
 #include "harness/impact/entered_functions.h"
@@ -157,6 +158,8 @@ void add_coverage(const ComparisonInput& input, const MeasuredScope& scope, std:
       rows.notes.add(rows.coverage_notes.emplace_back(note));
   }
   rows.changed_files = account_for_changes(sides.base, sides.head, input.selected(), scope.tasks);
+  if (const auto note = find_unbuilt_webassembly(sides.head, rows.changed_files))
+    rows.notes.add(rows.coverage_notes.emplace_back(*note));
 }
 
 }  // namespace

@@ -118,9 +118,8 @@ Recipe recipe_here(Search search) {
                          [](const Recipe& recipe) { return !recipe.problem().empty(); });
     for (std::size_t i = 1; i < failed.size(); ++i)
       failed[0].left_out.push_back(failed[i].what + ": " + failed[i].problem());
-    if (!failed.empty()) return failed[0];
-    Recipe recipe = unusable.empty() ? unknown_project() : unusable.front();
-    if (recipe.suites.empty()) recipe.sure = false;
+    Recipe recipe = !failed.empty() ? failed[0] : unusable.empty() ? unknown_project() : unusable.front();
+    if (failed.empty() && recipe.suites.empty()) recipe.sure = false;
     for (const Recipe& other : unusable) append_new(recipe.left_out, other.left_out);
     return recipe;
   }

@@ -1,10 +1,12 @@
 """Tests projects that Emscripten compiles for Node: what `init` sets up, and the sizes of their modules."""
+import json
 import random
+import re
 import shutil
 import subprocess
 
 import pytest
-from conftest import BENCH_CPP, WORK_H
+from conftest import BENCH_CPP, ROOT, WORK_H
 from test_init import add, config_of
 
 needs_emscripten = [pytest.mark.extended, pytest.mark.skipif(not shutil.which("emcc"), reason="not installed: emscripten")]
@@ -87,6 +89,50 @@ def test_init_gates_the_size_of_a_module(theirs, build):
     add(theirs, {"demo.c": "#include <stdio.h>\n" + AREA.replace("return", 'printf("%f", width); return')})
     gate = theirs.call("gate", "--base", "HEAD~1")
     assert gate.code == 1 and "demo.wasm/size" in gate.out, gate.out + gate.err + config_of(theirs.folder)
+
+
+OPTIONS = {"preset": {"CMakePresets.json": json.dumps({"version": 6, "configurePresets": [
+               {"name": "base", "cacheVariables": {"WEB": True, "CMAKE_BUILD_TYPE": "Debug"}},
+               {"name": "web", "inherits": "base", "toolchainFile": "$env{EMSDK}/Emscripten.cmake"}]})},
+           "script": {"web.sh": "emcmake cmake -B out -DCMAKE_BUILD_TYPE=Debug -DROOT=$PWD \\\n  -DWEB=ON && make -DOTHER=1\n"}}
+
+
+@pytest.mark.parametrize("place", [pytest.param(name, marks=needs_emscripten) for name in OPTIONS])
+def test_init_takes_the_options_of_the_projects_own_build(theirs, place):
+    theirs.environment["NODE_PATH"] = "/usr/share/nodejs"
+    add(theirs, OPTIONS[place] | {"CMakeLists.txt": CMAKE.replace("if(EMSCRIPTEN)", "if(WEB)"), "demo.c": AREA})
+    result = theirs.call("init", "--no-ci")
+    assert result.code == 0 and "the gate compares the size of" in result.out, result.out + result.err
+    assert re.findall(r"-D[\w=]+", config_of(theirs.folder)) == ["-DCMAKE_BUILD_TYPE=Release", "-DWEB=ON"]
+
+
+def test_init_names_the_webassembly_half_if_the_native_one_fails(theirs):
+    add(theirs, {"CMakeLists.txt": "message(FATAL_ERROR broken)\n", "web/build.sh": "emcc demo.c\n"})
+    result = theirs.call("init", "--no-ci")
+    assert result.code != 0 and "WebAssembly isn't measured" in result.err, result.out + result.err
+
+
+@pytest.mark.parametrize("name, kind", [("size.sh", "metric"), ("resize.sh", "command")])
+def test_a_script_that_is_named_after_sizes_has_them_as_its_figures(theirs, name, kind):
+    add(theirs, {name: 'echo "demo.js: 4000 bytes"; echo "demo.css: 300 bytes"\n'})
+    result = theirs.call("init", "--no-ci", "--suite", f"sh {name}")
+    assert result.code == 0 and f'kind = "{kind}"' in config_of(theirs.folder), result.out + result.err
+
+
+@pytest.mark.parametrize("file, is_noted", [("web.cmake", True), ("README.md", False)])
+def test_a_gate_says_if_a_change_may_only_reach_webassembly(theirs, file, is_noted):
+    add(theirs, {"bench.toml": 'schema = 1\n[[suite]]\nname = "cost"\nkind = "metric"\ncommand = "echo METRIC cost=1"\nbetter = "less"\nexact = true\n'})
+    add(theirs, {file: "if(EMSCRIPTEN)\n  add_compile_options(-fexceptions)\nendif()\n"})
+    gate = theirs.call("gate", "--base", "HEAD~1")
+    assert gate.code == 0 and ("WebAssembly isn't built or measured" in gate.out) == is_noted, gate.out + gate.err
+
+
+@pytest.mark.extended
+def test_the_manuals_example_builds_natively(tmp_path):
+    """Its Emscripten build would have to download Google Benchmark."""
+    subprocess.run(["cmake", "-S", ROOT / "docs/examples/pixels", "-B", tmp_path, "-DFETCHCONTENT_FULLY_DISCONNECTED=ON"], check=True)
+    subprocess.run(["cmake", "--build", tmp_path], check=True)
+    assert subprocess.check_output([tmp_path / "speed", "--benchmark_list_tests"], text=True) == "BM_Brighten\n"
 
 
 def test_init_does_not_fail_for_a_script_that_only_names_emscripten(theirs):

@@ -173,6 +173,12 @@ std::vector<FoundFigure> find_figures_by_runs(ScriptTrial& trial, bool takes_any
   return find_figures(trial.runs(), takes_any);
 }
 
+// A compressor also prints nothing but a size, and its time matters. So the name decides, as in `npm run size`.
+bool is_named_after_sizes(const std::string& command) {
+  static const std::regex name(R"((^|[ /:_.]|\w-)sizes?([ :_.-]|$))");
+  return std::regex_search(command, name);
+}
+
 std::string first_line_with(const std::string& output, const std::function<bool(const std::string&)>& condition) {
   for (const std::string& line : drawn_lines(output)) {
     if (line.size() <= max_figure_line_bytes && condition(line)) return trimmed(line, " \t");
@@ -188,14 +194,18 @@ std::vector<std::string> find_script_figures(FoundSuite& suite, const Outcome& f
   if (trial.runs()[0].text.find_first_of("0123456789") == std::string::npos) return {};
   const double run_s = 1e-9 * double(first.elapsed_ns);
   const bool is_named_like_script = suite.command.find("bench") != std::string::npos;
-  const std::vector<FoundFigure> found = find_figures_by_runs(trial, is_metric || is_named_like_script, run_s);
+  const bool may_report_sizes = is_named_after_sizes(suite.command);
+  const std::vector<FoundFigure> found =
+      find_figures_by_runs(trial, is_metric || is_named_like_script || may_report_sizes, run_s);
   const std::vector<FoundFigure> figures = taken_among(found);
   if (figures.empty()) return is_metric ? figure_remarks(found, trial.file) : trial.remarks;
   // Several numbers with decimals, in a script with such a name, are results even if no clock shows it.
   const bool are_bare_results =
       is_named_like_script && figures.size() > 1 &&
       std::ranges::all_of(figures, [](auto& one) { return one.figure.unit.empty() && one.reading.step < 1; });
-  if (!is_metric && !are_bare_results && !look_like_benchmarks(figures) &&
+  const auto is_size = [](const FoundFigure& one) { return foreign_unit(one.reading.unit).kind == MetricKind::bytes; };
+  const bool are_sizes = may_report_sizes && std::ranges::all_of(figures, is_size);
+  if (!is_metric && !are_bare_results && !are_sizes && !look_like_benchmarks(figures) &&
       kind_of_results(trial.runs()[0].text) != ResultKind::named_json) {
     const FoundFigure& example = figures[0];
     if (example.figure.unit.empty()) return trial.remarks;

@@ -187,11 +187,9 @@ CMakeConfiguration configure_with_benchmarks(CMakeRequest initial, const LogFunc
     }
     if (best.candidates.empty() && !attempt.candidates.empty()) best = std::move(attempt);
   }
-  if (best.candidates.empty()) {
-    best.project.error = error;
-  } else if (!tried.empty()) {
-    query_cmake(best.request);  // the build folder still has the options of the last try
-  }
+  if (best.candidates.empty()) best.project.error = error;
+  const bool will_be_built = !best.candidates.empty() || initial.uses_emscripten;
+  if (will_be_built && !tried.empty()) query_cmake(best.request);  // The folder has the options of the last try.
   return best;
 }
 

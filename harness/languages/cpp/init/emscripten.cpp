@@ -20,6 +20,7 @@
 #include "harness/discovery/project_files.h"
 #include "harness/discovery/trial_build.h"
 #include "harness/languages/cpp/init/cmake_suites.h"
+#include "harness/languages/cpp/init/emscripten_options.h"
 #include "harness/languages/javascript/init/npm_package.h"
 #include "harness/languages/javascript/init/npm_scripts.h"
 #include "harness/process/starting/shell.h"
@@ -100,8 +101,6 @@ void add_other_modules(const CMakeSuites& found, const Search& search, Recipe& r
   }
   if (targets.empty()) return;
   search.say(fmt::format("building {} with Emscripten", fmt::join(targets, ", ")));
-  // The folder may still have the options of a failed attempt.
-  if (found.suites.empty()) query_cmake(found.request);
   const std::string command = build_command(found.request, targets);
   if (const std::string error = run_and_get_error({command}); !error.empty())
     return recipe.left_out.push_back(fmt::format("building {} failed: {}", fmt::join(targets, ", "), error));
@@ -109,10 +108,11 @@ void add_other_modules(const CMakeSuites& found, const Search& search, Recipe& r
   recipe.commands.push_back(command);
 }
 
-Recipe recipe_of_cmake(Search search) {
+Recipe recipe_of_cmake(Search search, std::vector<std::string> options) {
+  options.append_range(search.cmake_arguments);
   search.build_shared = Search().build_shared;  // More targets follow, and they need the build in this folder.
   const std::string folder = fmt::format("{}/wasm", own_build_folder);
-  CMakeSuites found = find_cmake_suites({".", folder, release_build_arguments(search.cmake_arguments), true}, search);
+  CMakeSuites found = find_cmake_suites({".", folder, release_build_arguments(options), true}, search);
   for (FoundSuite& suite : found.suites) suite.name += "-node";
   Recipe recipe = {.commands = found.commands, .suites = found.suites, .build_folder = own_build_folder};
   add_other_modules(found, search, recipe);
@@ -127,7 +127,8 @@ Recipe recipe_of_cmake(Search search) {
 
 // Debian's Emscripten is old, so the job gets the version that builds the project here.
 Preparation emsdk_preparation() {
-  const std::string version = harness::quoted(shell("emcc -dumpversion").output);
+  const std::string printed = shell("emcc -dumpversion").output;  // conda-forge's is like "3.1.58-git".
+  const std::string version = harness::quoted(printed.substr(0, printed.find('-')));
   return {.packages = {"cmake", "make", "ninja-build", "git", "python3", "xz-utils", "nodejs"},
           .commands = {fmt::format("git clone --depth 1 https://github.com/emscripten-core/emsdk.git /tmp/emsdk && "
                                    "/tmp/emsdk/emsdk install {0} && /tmp/emsdk/emsdk activate {0}",
@@ -143,7 +144,12 @@ Recipe try_build(const std::vector<std::string>& files, const Search& search) {
     return is_built ? Recipe{.modules = built_modules_in(".")} : recipe_of_command(script, search);
   }
   if (const std::string make = make_command(); !make.empty()) return recipe_of_command(make, search);
-  if (fs::exists("CMakeLists.txt")) return recipe_of_cmake(search);
+  if (fs::exists("CMakeLists.txt")) {
+    // An option such as one for -Werror may only work with the project's own version of Emscripten.
+    const std::vector<std::string> options = own_emscripten_options(files);
+    Recipe recipe = recipe_of_cmake(search, options);
+    return recipe.has_suite() || options.empty() ? recipe : recipe_of_cmake(search, {});
+  }
   return {.obstacle = files[0] + " names Emscripten, but init doesn't know how to start that build"};
 }
 
@@ -160,7 +166,7 @@ Recipe find(Search& search) {
     return recipe;
   }
   // A library may only support Emscripten, and link no module itself.
-  if (recipe.obstacle.empty()) recipe.obstacle = "it makes no module that could be measured";
+  if (recipe.obstacle.empty()) recipe.obstacle = "its build makes no .wasm file";
   // Many projects only mention Emscripten, so init goes on without this build.
   const std::string remark = fmt::format(
       "WebAssembly isn't measured, because {}; to gate a module's size, add its build to [build] commands in "
