@@ -99,13 +99,14 @@ StackProfile ProgramStackSampler::take(const Launch& launch, double timed_s) {
 StackProfile EmscriptenStackSampler::take(const Launch& launch, double timed_s) {
   // NOLINTNEXTLINE(bugprone-parent-virtual-call): the samples don't stand for the time of the whole process.
   StackProfile profile = HookStackSampler::take(launch, timed_s);
-  // Google Benchmark can't read the processor's frequency there, and spends a second on an estimate.
-  const auto estimates_frequency = [](const SourceFrame& frame) {
-    return frame.function.contains("benchmark::CPUInfo") || frame.function.contains("benchmark::SleepFor");
+  const auto keep_samples_with = [&](bool (*is_wanted)(const SourceFrame&)) {
+    const auto lacks_it = [&](const StackSample& sample) { return std::ranges::none_of(sample.frames, is_wanted); };
+    if (!std::ranges::all_of(profile.samples, lacks_it)) std::erase_if(profile.samples, lacks_it);
   };
-  std::erase_if(profile.samples, [&](const StackSample& sample) {
-    return !std::ranges::contains(sample.frames, webassembly_file, &SourceFrame::file) ||
-           std::ranges::any_of(sample.frames, estimates_frequency);
+  keep_samples_with([](const SourceFrame& frame) { return frame.file == webassembly_file; });
+  // Before it runs a benchmark, Google Benchmark spends a second on an estimate of the processor's frequency.
+  keep_samples_with([](const SourceFrame& frame) {
+    return frame.function.contains("BenchmarkRunner::") || frame.function.contains("RunInThread");
   });
   profile.has_untimed_work = total_weight(profile) > most_sampled_per_timed * timed_s;
   return profile;
