@@ -78,7 +78,7 @@ MAY_INCLUDE_BENCH = re.compile(r"^(?!workloads/runtime/).*(\.(bench|peer)\.cpp$|
 DOORS = {
     r"xsimd/": r"kernels/isa/vec\.h",
     r"\w*intrin\.h|wasm_simd128\.h": r"kernels/isa/(vec|intrinsics)\.h",
-    r"benchmark/benchmark\.h": r"harness/bench/native_host\.cpp|docs/examples/words/words_bench\.cpp|harness/e2e/forms/.*",
+    r"benchmark/benchmark\.h": r"harness/bench/native_host\.cpp|docs/examples/(words/words_bench|pixels/speed)\.cpp|harness/e2e/forms/.*",
     r"sqlite3\.h|SQLiteCpp/": r"harness/store/.*|(workloads/runtime/state/sqlite_file|fuzz/turns)\.cpp",
     r"libpq-fe\.h": r"harness/store/shared/server\.cpp",
     r"gtest/|gmock/": r".*\.test\.cpp|.*/testing\.h|cmake/print_processor_time\.cpp",
@@ -108,7 +108,7 @@ FOR_TESTS_OR_BY_HAND = re.compile(r"(kernels|harness/(git|compare|impact)|worklo
                                   r"|harness/process/protocol/example_suite\.py"
                                   r"|workloads/runtime/js/fixture/package\.mjs|workloads/wasm/(page_times|second_worker)\.mjs"
                                   r"|scripts/(publish_figures|system_files)\.py|reports/demo\.py|ci/studies/(drift_bound|trend_few|trend_kinds)\.py"
-                                  r"|docs/examples/words/words\.h|workloads/runtime/signatures/shifted_signer\.h")
+                                  r"|docs/examples/(words/words|pixels/pixels)\.h|workloads/runtime/signatures/shifted_signer\.h")
 TEST = re.compile(r"(^|/)(test_[^/]*|conftest\.py|[^/]*\.test\.[^/]*)$")
 
 INSTALLED = "packaging/headers.txt"
@@ -353,7 +353,7 @@ def absent_peers(tree: Tree) -> set[str]:
 def by_scripts(tree: Tree) -> set[str]:
     """What a script compiles: the targets of scripts/fuzz, and the project of the tutorial."""
     names = re.findall(r"^  \[(\w+)\]=", tree.text.get("scripts/fuzz", ""), re.MULTILINE)
-    return {f"fuzz/{name}.cpp" for name in names} | {path for path in tree.text if path.startswith("docs/examples/words/")}
+    return {f"fuzz/{name}.cpp" for name in names} | {path for path in tree.text if path.startswith(("docs/examples/words/", "docs/examples/pixels/"))}
 
 
 def owners(tree: Tree) -> list[str]:
