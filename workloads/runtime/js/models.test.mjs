@@ -467,6 +467,14 @@ for (const call of /** @type {const} */ (["writeFile", "rm"])) test(`only one of
   }
 });
 
+test("a program that drops its open steps survives a garbage collection", async () => {
+  const program = `import {openSteps} from ${JSON.stringify(new URL("node_models.mjs", import.meta.url).href)};
+    await openSteps(${JSON.stringify(join(folder, "dropped.steps"))}).then(() => {});
+    for (let i = 0; i < 3; ++i) await new Promise((resolve) => setImmediate(resolve)).then(() => gc());`;
+  const child = spawn(process.execPath, ["--expose-gc", "--input-type=module", "-e", program], {stdio: ["ignore", "ignore", "inherit"]});
+  assert.deepEqual(await once(child, "exit"), [0, null]);
+});
+
 test("the client adapts to rejected fields, and retries if the server is busy", async () => {
   const server = await serve((request, number) => {
     if ("max_tokens" in request) return {status: 400, body: {error: {message: "Use 'max_completion_tokens' instead."}}};

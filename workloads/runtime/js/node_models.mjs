@@ -87,8 +87,18 @@ async function lock(path) {
   }
 }
 
-/** @type {Set<string>} */
-const openFiles = new Set();
+/**
+ * Has each file's handle once it's open. Node would end the program if it collected a handle that nobody has closed.
+ * @type {Map<string, import("node:fs/promises").FileHandle | null>}
+ */
+const openFiles = new Map();
+
+/** @param {string} path */
+async function openForAppending(path) {
+  const file = await open(path, "a");
+  openFiles.set(path, file);
+  return file;
+}
 
 /** @param {string} path */
 async function release(path) {
@@ -219,7 +229,7 @@ export async function openSteps(name) {
   const openSharedSteps = /** @type {any} */ (globalThis)[Symbol.for("swarmperf.openSharedSteps")];
   if (openSharedSteps) return openSharedSteps(path);
   if (openFiles.has(path)) throw new Error(`${name} is open already; use the same object for all conversations`);
-  openFiles.add(path);
+  openFiles.set(path, null);
   await lock(`${path}.lock`).catch((problem) => { openFiles.delete(path); throw problem; });
   try {
     const text = await readFile(path, "utf8").catch((problem) => { if (problem.code === "ENOENT") return ""; throw problem; });
@@ -227,7 +237,7 @@ export async function openSteps(name) {
     // Compacts the file, dropping deleted records and an incomplete last line.
     const compacted = [...records].flatMap(([record, steps]) => steps.map((step, i) => `${JSON.stringify([record, i, step])}\n`)).join("");
     if (compacted !== text) await replaceFile(path, compacted);
-    return new Steps(path, await open(path, "a"), records);
+    return new Steps(path, await openForAppending(path), records);
   } catch (problem) {
     await release(path);
     throw problem;
