@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import {spawn} from "node:child_process";
-import {once} from "node:events";
 import {appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from "node:fs";
 import files from "node:fs/promises";
 import {createServer} from "node:http";
