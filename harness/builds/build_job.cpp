@@ -41,6 +41,7 @@
 #include "harness/layouts/layouts.h"
 #include "harness/layouts/link_recorder.h"
 #include "harness/layouts/linked_code.h"
+#include "harness/layouts/module_links.h"
 #include "harness/process/errors/build_errors.h"
 #include "harness/process/language.h"
 #include "harness/process/machine/file_lock.h"
@@ -71,6 +72,15 @@ Place place_in(const std::string& root, const Repository& repository) {
 
 std::string rules_file(const fs::path& source) { return source.string() + ".rules"; }
 
+std::vector<std::string> built_modules(const Manifest& manifest) {
+  std::vector<std::string> modules;
+  for (const auto& [path, entry] : manifest) {
+    const bool is_built = entry.type == ManifestEntry::Type::file && !entry.is_tracked;
+    if (is_built && path.ends_with(".wasm") && !path.contains("node_modules/")) modules.push_back(path);
+  }
+  return modules;
+}
+
 // One ref that is being built.
 struct Job {
   Repository& repository;
@@ -82,6 +92,7 @@ struct Job {
   std::function<void(const std::string&)> say = {};
   std::optional<CompilerWrappers> wrappers = {};
   std::optional<LinkRecorder> links = {};
+  std::optional<ModuleLinks> module_links = {};
   Manifest previous = {};     // lists the source folder after the last build, if that one succeeded
   std::string go_macro = {};  // It's known once the commit is checked out.
   Manifest data = {};         // from find_data()
@@ -89,6 +100,7 @@ struct Job {
 
   // The caller has to hold the repository's lock, because another build may be calling these scripts.
   void write_scripts() {
+    if (!config.build.commands.empty()) module_links.emplace(source.root);
     if (layout == Layout::shuffled && !config.build.commands.empty())
       wrappers.emplace(source.root, flags_for(layout, config));
     if (watches_links(layout, config.build)) links.emplace(source.root, config.build.commands);
@@ -138,6 +150,7 @@ struct Job {
     }
     if (wrappers) wrappers->add_to(all, command);
     if (links) links->add_to(all, command);
+    if (module_links) module_links->add_to(all);
     if (!command.empty()) all.merge(prepare_pip_cache(source.root.parent_path().parent_path() / "pip"));
     return all;
   }
@@ -406,11 +419,8 @@ struct Job {
       write_code(record, kept.folder / executable);
     }
     // Scripts load modules of WebAssembly.
-    for (const auto& [path, entry] : manifest) {
-      if (path.ends_with(".wasm") && entry.type == ManifestEntry::Type::file && !entry.is_tracked &&
-          path.find("node_modules/") == std::string::npos)
-        write_code(code_of(source.root / path, source.root), kept.root / path);
-    }
+    for (const std::string& path : built_modules(manifest))
+      write_code(code_of(source.root / path, source.root), kept.root / path);
   }
 
   // Copies the checkout to `parts`, and returns its manifest. `final` is the later name of `parts`. `verbatim` gets the
@@ -552,6 +562,7 @@ void build_and_keep(Repository& repository, const BuildOrder& order,
   Manifest copied;
   const Manifest manifest = job.copy_to(parts, folder, copied);
   if (order.layout == Layout::shuffled) job.keep_links(place_in(parts, repository), folder);
+  if (job.module_links) job.module_links->keep(built_modules(manifest), parts, folder);
   job.record_code(place_in(parts, repository), manifest);
   if (job.links) job.links->forget_unused(cargo_programs(source.root, order.has_own_folder ? Manifest() : manifest));
   // Finding libtool's scripts means opening every file, so look for its folders first.

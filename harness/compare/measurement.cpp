@@ -186,7 +186,8 @@ std::optional<Error> search_causes(const ComparisonInput& input, ComparisonResul
   const double profiling_s = seconds_until(launcher, std::min(profiling_end, time.end.value_or(profiling_end)));
   try {
     const PatientInterrupts patient;  // Reading debug information can take seconds.
-    for (const Cause& cause : find_causes(slowdowns, context.sides, context.tools, profiling_s, paired.causes))
+    const LinkTime links = time.end ? LinkTime::within_limit : LinkTime::beyond_limit;
+    for (const Cause& cause : find_causes(slowdowns, context.sides, context.tools, profiling_s, paired.causes, links))
       set_cause(result.verdicts, cause);
     claim.reset();
     // If the user set a time limit, the bisection may use all of the remaining time.

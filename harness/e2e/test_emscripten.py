@@ -16,6 +16,7 @@ CMAKE = "cmake_minimum_required(VERSION 3.20)\nproject(demo C)\n"
 CMAKE += f"if(EMSCRIPTEN)\nadd_executable(demo demo.c)\ntarget_link_options(demo PRIVATE {LINK})\nendif()\n"
 BUILDS = {"cmake": {"CMakeLists.txt": CMAKE},
           "make": {"Makefile": f"all:\n\ttrue\nweb: demo.c\n\temcc -O1 {LINK} demo.c -o demo.js\n"},
+          "script": {"web/build-wasm.sh": f"mkdir -p build && emcc -O1 {LINK} demo.c -o build/demo.js\n"},
           "npm": {"CMakeLists.txt": CMAKE, "package.json": '{"scripts": {"build": "emcmake cmake -B build && cmake --build build"}}'}}
 
 # It behaves like Google Benchmark without -sNODERAWFS, which can't write the file of --benchmark_out.
@@ -84,11 +85,49 @@ def test_init_gates_the_size_of_a_module(theirs, build):
     add(theirs, BUILDS[build] | {"demo.c": AREA})
     result = theirs.call("init", "--no-ci")
     assert result.code == 0 and "the gate compares the size of" in result.out, result.out + result.err
-    assert not (theirs.folder / "build").exists() or build == "npm"
+    assert not (theirs.folder / "build").exists() and not (theirs.folder / "demo.wasm").exists()
     theirs.commit("measure")
     add(theirs, {"demo.c": "#include <stdio.h>\n" + AREA.replace("return", 'printf("%f", width); return')})
     gate = theirs.call("gate", "--base", "HEAD~1")
     assert gate.code == 1 and "demo.wasm/size" in gate.out, gate.out + gate.err + config_of(theirs.folder)
+
+
+OUTSIDE = "emcc demo.c && touch ../changed"
+OUTSIDE_BUILDS = {"Makefile": f"all:\n\ttrue\nweb:\n\t{OUTSIDE}\n", "build.sh": OUTSIDE, "package.json": json.dumps({"scripts": {"web": OUTSIDE}})}
+
+
+@pytest.mark.parametrize("file", [pytest.param(name, marks=needs_emscripten) for name in OUTSIDE_BUILDS])
+def test_init_runs_no_build_that_writes_outside_the_project(theirs, file):
+    add(theirs, {file: OUTSIDE_BUILDS[file], "demo.c": "int main() {}\n"})
+    result = theirs.call("init", "--no-ci")
+    assert "WebAssembly isn't measured" in result.out + result.err and "`touch ../changed` in it" in result.out + result.err, result.out + result.err
+
+
+MIX = """unsigned idle(unsigned seed) { return seed * 3; }
+unsigned mix(unsigned rounds) {
+  unsigned sum = 0;
+  for (unsigned i = 0; i < rounds; ++i) sum = (sum * 31 + i) % 1000003;
+  return sum;
+}
+"""
+MAIN = "unsigned mix(unsigned), idle(unsigned);\nint main(int count, char** words) { return mix(20000000 * count) + idle(count) == 1; }\n"
+
+
+@pytest.mark.extended
+@pytest.mark.measures
+@pytest.mark.skipif(not shutil.which("emcc"), reason="not installed: emscripten")
+def test_a_module_without_names_gets_its_function_and_keeps_its_bytes(theirs):
+    theirs.environment["NODE_PATH"] = "/usr/share/nodejs"
+    build = "emcc -O3 -c mix.c main.c && emcc -O3 -sWASM_ASYNC_COMPILATION=0 mix.o main.o -o demo.js"
+    add(theirs, {"mix.c": MIX, "main.c": MAIN, ".gitignore": "*.o\ndemo.*\n",
+                 "bench.toml": f'schema = 1\n[build]\ncommands = ["{build}"]\n[[suite]]\nname = "demo"\nkind = "command"\ncommand = "node demo.js"\n'})
+    add(theirs, {"mix.c": MIX.replace("i < rounds", "i < 5 * rounds").replace("seed * 3", "seed * 5")})
+    gate = theirs.call("gate", "--base", "HEAD~1", "--json")
+    rows = {row["benchmark"]: row for row in gate.json["results"]}
+    cause = rows["demo"]["cause"]
+    assert (cause["function"], cause["file"], cause["suspects"][0]["line"]) == ("mix", "mix.c", 4), cause
+    subprocess.run(build, shell=True, cwd=theirs.folder, env=theirs.environment, check=True)
+    assert rows["demo.wasm/size"]["head"] == (theirs.folder / "demo.wasm").stat().st_size
 
 
 OPTIONS = {"preset": {"CMakePresets.json": json.dumps({"version": 6, "configurePresets": [

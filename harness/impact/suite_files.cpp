@@ -46,7 +46,8 @@ bool is_generated_sidecar(const fs::path& folder, const std::string& path) {
     if (tool_caches.contains(part.string())) return true;
   }
   if (path.ends_with(".dist-info/RECORD")) return true;
-  const bool has_sidecar_name = path.ends_with(code_ending) || path.ends_with(".no-layouts") || is_for_layouts(path) ||
+  const bool has_sidecar_name = path.ends_with(code_ending) || path.ends_with(".no-layouts") ||
+                                path.ends_with(".wasm.link") || is_for_layouts(path) ||
                                 path.find(trapped_ending) != std::string::npos;
   return has_sidecar_name && extends_another_file_name(folder, path);
 }

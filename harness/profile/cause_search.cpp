@@ -95,8 +95,8 @@ double profile_round_s(const Slowdown& slowdown) {
 
 class CauseSearch {
  public:
-  CauseSearch(const VersionPair& sides, Tools& tools, double limit_s)
-      : sides_(sides), tools_(tools), deadline_(after(tools.launcher, limit_s)) {}
+  CauseSearch(const VersionPair& sides, Tools& tools, double limit_s, LinkTime link_time)
+      : sides_(sides), tools_(tools), link_time_(link_time), deadline_(after(tools.launcher, limit_s)) {}
 
   bool has_time_for(const Slowdown& slowdown) const { return profile_round_s(slowdown) < profiling_share * left_s(); }
 
@@ -104,6 +104,7 @@ class CauseSearch {
     constexpr double min_diff_limit_s = 2;  // The diff names suspects even if there's no time for a profile.
     if (!has_sources_) sources_ = ComparedSources(sides_, tools_, std::max(left_s(), min_diff_limit_s));
     has_sources_ = true;
+    link_named_modules(slowdown.measured->task);
     ProfiledCause best = best_profile(slowdown);
     return with_commit_and_suspects(std::move(best), slowdown, sides_, sources_, tools_.launcher, left_s());
   }
@@ -112,6 +113,14 @@ class CauseSearch {
   static constexpr double profiling_share = 0.85;  // The rest of the time is for the suspects.
 
   double left_s() const { return seconds_until(tools_.launcher, deadline_); }
+
+  void link_named_modules(const Task& task) {
+    const double before_s = left_s();
+    if (before_s <= 0) return;
+    const bool is_beyond_limit = link_time_ == LinkTime::beyond_limit;
+    sources_.named_modules.link_for(task, sides_, is_beyond_limit ? module_link_limit_s : before_s / 2);
+    if (is_beyond_limit) deadline_ = after(tools_.launcher, before_s);
+  }
 
   // A whole program may be machine code, a script, or both. The diff shows best which method to try first. If both are
   // needed, the more precise answer wins.
@@ -243,7 +252,8 @@ class CauseSearch {
 
   const VersionPair& sides_;
   Tools& tools_;
-  const Deadline deadline_;
+  const LinkTime link_time_;
+  Deadline deadline_;
   std::string announced_;  // the benchmark of the last progress line
   ComparedSources sources_;
   bool has_sources_ = false;  // They're only read if a cause isn't known yet.
@@ -266,7 +276,7 @@ double cause_allowance_s(double spent_s) {
 }
 
 std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPair& sides, Tools& tools, double limit_s,
-                               const std::vector<Cause>& known) {
+                               const std::vector<Cause>& known, LinkTime link_time) {
   // A METRIC line may have any number, such as a time that was measured on another machine.
   std::erase_if(slowdowns, [](const Slowdown& slowdown) {
     if (slowdown.measured->task.head_arm->suite.kind == SuiteKind::metric) return !is_slowdown_of_script(slowdown);
@@ -280,7 +290,7 @@ std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPai
   };
   std::stable_partition(slowdowns.begin(), slowdowns.end(),
                         [&](const Slowdown& s) { return known_cause(s) != known.end(); });
-  CauseSearch search(sides, tools, limit_s);
+  CauseSearch search(sides, tools, limit_s, link_time);
   std::vector<Cause> causes;
   std::vector<const Verdict*> searched;
   for (const Slowdown& slowdown : slowdowns) {

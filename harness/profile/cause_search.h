@@ -23,10 +23,13 @@ bool needs_cause(const Verdict& verdict);
 // Returns the seconds that the search may add to a comparison that has taken `spent_s`, builds included.
 double cause_allowance_s(double spent_s);
 
+// The links of named_modules.h may take longer than all profiles.
+enum class LinkTime { within_limit, beyond_limit };
+
 // Returns at most three causes, starting with the worst slowdown's. If a cause can't be found, its entry gives the
 // reason, and the suspects. `known` causes aren't searched again. Throws only if the user interrupts it. The caller
 // must have claimed a core.
 std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPair& sides, Tools& tools, double limit_s,
-                               const std::vector<Cause>& known = {});
+                               const std::vector<Cause>& known = {}, LinkTime link_time = LinkTime::within_limit);
 
 }  // namespace harness

@@ -3,6 +3,7 @@
 
 #include "harness/git/changed_lines.h"
 #include "harness/profile/extra_time.h"
+#include "harness/profile/named_modules.h"
 #include "harness/profile/native_stack_sampler.h"
 #include "harness/profile/project_sources.h"
 #include "harness/versions/measurement_tools.h"
@@ -23,6 +24,7 @@ struct ComparedSources {
   ChangedLines all_changes;
   ChangedLines changes;  // without the lines in which only names differ
   SourceFramesByFile debug_files;
+  NamedModules named_modules;
 };
 
 }  // namespace harness

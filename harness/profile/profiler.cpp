@@ -68,6 +68,12 @@ Profiler::Profiler(Task task, SamplingMethod method, double run_s, ComparedSourc
 }
 
 std::unique_ptr<StackSampler> Profiler::make_sampler() {
+  std::unique_ptr<StackSampler> sampler = sampler_for_suite();
+  sampler->named_modules = sources_.named_modules.folder();
+  return sampler;
+}
+
+std::unique_ptr<StackSampler> Profiler::sampler_for_suite() {
   const SuiteKind kind = arms_[1].suite.kind;
   if (runs_with_emscripten(arms_[1].suite, arms_[1].listing)) return std::make_unique<EmscriptenStackSampler>();
   if (method_ == SamplingMethod::script_hooks) return std::make_unique<ProgramStackSampler>(kind);

@@ -41,6 +41,7 @@ class Profiler {
 
  private:
   std::unique_ptr<StackSampler> make_sampler();
+  std::unique_ptr<StackSampler> sampler_for_suite();
   void limit_launches(double limit_s);
   StackProfile add_samples(StackSampler& sampler, const Launch& launch, double timed_s, bool is_head);
 

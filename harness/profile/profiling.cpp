@@ -228,6 +228,7 @@ class Profiling {
 
   // Only the first samples show whether a program is a script, or lacks debug information.
   std::vector<ProfiledLaunch> first_round(const Task& task) {
+    sources_.named_modules.link_for(task, sides_, request_.measuring.time_limit_s.value_or(module_link_limit_s));
     std::vector<ProfiledLaunch> round = first_round_with(SamplingMethod::usual, task);
     const std::optional<Runtime> runtime = round.back().stacks.runtime;
     if (!runtime) {

@@ -38,6 +38,7 @@ double total_weight(const StackProfile& profile) {
 Command HookStackSampler::instead_of(const Command& command) {
   Command sampled = command;
   sampled.added["SWARMPERF_STACKS"] = folder_.path + "/stacks";
+  if (!named_modules.empty()) sampled.added["SWARMPERF_NAMED_MODULES"] = named_modules;
   return sampled;
 }
 

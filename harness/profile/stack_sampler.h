@@ -60,6 +60,8 @@ class StackSampler : public Tap {
   virtual StackProfile take(const Launch& launch, double timed_s) = 0;
   // Cleans up after a launch whose samples aren't taken.
   virtual void discard() {}
+
+  std::string named_modules;  // as in NamedModules::folder()
 };
 
 // Asks a hook inside the suite to sample, by setting SWARMPERF_STACKS to the name of a file. The hook appends a line of

@@ -30,8 +30,8 @@ std::string no_cause_text(const Cause& cause) {
       return because("no sample fell into the project's own code" + (cause.detail.empty() ? "" : ": " + cause.detail));
     case NoCause::webassembly:
       return because(
-          "WebAssembly is only profiled under Node, and if the module keeps its function names; with Emscripten, link "
-          "with --profiling-funcs");
+          "WebAssembly is only profiled under Node, and with its function names, which swarmperf couldn't add; with "
+          "Emscripten, link with --profiling-funcs");
     default:
       return because("the profile failed: " + cause.detail);
   }

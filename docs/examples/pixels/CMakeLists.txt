@@ -17,5 +17,5 @@ target_link_libraries(speed pixels benchmark::benchmark_main)
 
 if(EMSCRIPTEN)
   target_compile_options(pixels PRIVATE -msimd128)
-  target_link_options(speed PRIVATE --profiling-funcs -sEXIT_RUNTIME)
+  target_link_options(speed PRIVATE -sEXIT_RUNTIME)
 endif()

@@ -211,6 +211,7 @@ class LeakSearch {
       keep(runner_->run(benchmark_->task, seconds));
       if (retries == 0 || !failed_run_.problem.empty() || !has_any(LeakCall::fixed_length)) return;
       runs_.pop_back();
+      if (seconds >= longest_s) return stop_at_memory_bound();
     }
   }
 
@@ -218,8 +219,15 @@ class LeakSearch {
   void stop_at_memory_bound() {
     is_at_memory_bound_ = true;
     if (runs_.size() > 1) return;
-    const HeapRun shorter = runner_->run(benchmark_->task, runs_[0].seconds / run_lengthening);
-    if (shorter.problem.empty()) runs_.insert(runs_.begin(), shorter);
+    // The first run may have been slow, because the system had to provide fresh pages.
+    double seconds = runs_[0].seconds;
+    for (int retries = 2;; --retries) {
+      const HeapRun shorter = runner_->run(benchmark_->task, seconds /= run_lengthening);
+      if (!shorter.problem.empty()) return;
+      runs_.insert(runs_.begin(), shorter);
+      if (retries == 0 || !has_any(LeakCall::fixed_length)) return;
+      runs_.erase(runs_.begin());
+    }
   }
 
   gate::Evidence row_of(const LeakKind& kind, const std::string& note, double requested_fraction = 1) const {

@@ -7,24 +7,29 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 #include <filesystem>
 #include <nlohmann/json.hpp>
+#include <ranges>
 #include <regex>
+#include <set>
 #include <sstream>
 #include <utility>
 
 #include "harness/config/module_sizes.h"
 #include "harness/discovery/build_folder.h"
 #include "harness/discovery/ecosystem.h"
+#include "harness/discovery/project_copy.h"
 #include "harness/discovery/project_files.h"
+#include "harness/discovery/shell_effects.h"
 #include "harness/discovery/trial_build.h"
 #include "harness/languages/cpp/init/cmake_suites.h"
 #include "harness/languages/cpp/init/emscripten_options.h"
+#include "harness/languages/cpp/init/make_dry_run.h"
 #include "harness/languages/javascript/init/npm_package.h"
 #include "harness/languages/javascript/init/npm_scripts.h"
 #include "harness/process/starting/shell.h"
 #include "harness/source/words.h"
+#include "harness/support/error.h"
 #include "harness/support/lower_case.h"
 #include "harness/support/whole_file.h"
 
@@ -40,26 +45,25 @@ bool starts_emscripten(const std::string& command) {
   return command.contains("em++") || std::ranges::any_of(std::array{"emcc", "emcmake", "emmake"}, is_started);
 }
 
-// Returns the command that runs the first script of package.json that starts Emscripten, or "".
-std::string package_script_command() {
+// Returns the name of the first script of package.json that starts Emscripten, or "".
+std::string package_script() {
   std::string found;
   if (!package_in(".").is_object()) return found;
   const nlohmann::json scripts = package_in(".").value("scripts", nlohmann::json::object());
   for (const auto& [name, line] : scripts.items()) {
-    if (line.is_string() && starts_emscripten(line) && (found.empty() || name == "build"))
-      found = manager_for_scripts(".").run_command(name);
+    if (line.is_string() && starts_emscripten(line) && (found.empty() || name == "build")) found = name;
   }
   return found;
 }
 
-// Returns the command that makes the first target of the Makefile whose recipe starts Emscripten, or "".
-std::string make_command() {
+// Returns the first target of the Makefile whose recipe starts Emscripten, or "".
+std::string make_target() {
   static const std::regex rule(R"(([\w./-]+) *:($|[^=]))");
   std::istringstream lines(whole_file("Makefile").value_or(""));
   std::string target;
   for (std::string line; std::getline(lines, line);) {
     if (line.starts_with('\t')) {
-      if (!target.empty() && starts_emscripten(line)) return "make " + harness::quoted(target);
+      if (!target.empty() && starts_emscripten(line)) return target;
     } else if (line.contains(':') && !line.starts_with('#')) {
       std::smatch found;
       target = std::regex_search(line, found, rule, std::regex_constants::match_continuous) ? found.str(1) : "";
@@ -81,16 +85,58 @@ std::vector<std::string> built_modules_in(const std::string& folder) {
   return modules;
 }
 
-Recipe recipe_of_command(const std::string& command, const Search& search) {
-  search.say("running " + command + ", to see which modules it makes");
-  const fs::file_time_type start = fs::file_time_type::clock::now() - std::chrono::seconds(1);
-  Recipe recipe = {.commands = {command}, .obstacle = run_and_get_error({command})};
-  if (!recipe.obstacle.empty()) return recipe;
-  // The user may have other builds. If none of the modules is new, this build was already up to date.
-  recipe.modules = built_modules_in(".");
-  const auto is_old = [&](const std::string& module) { return fs::last_write_time(module) < start; };
-  if (!std::ranges::all_of(recipe.modules, is_old)) std::erase_if(recipe.modules, is_old);
+// Adds a build command to the recipe, and the modules that it makes. The caller has entered a copy of the project.
+Recipe with_command(Recipe recipe, const std::string& command, const Search& search) {
+  search.say("running " + command + " in a copy of the project, to see which modules it makes");
+  recipe.commands.push_back(command);
+  recipe.obstacle = run_and_get_error({command});
+  if (recipe.obstacle.empty()) recipe.modules = built_modules_in(".");
   return recipe;
+}
+
+Recipe not_run(const std::string& command, const std::string& outside_change) {
+  return {.obstacle = fmt::format("init didn't run `{}`: `{}` in it may change something outside the project", command,
+                                  outside_change)};
+}
+
+Recipe recipe_of_package(const std::string& script, Search search) {
+  const std::string command = manager_for_scripts(".").run_command(script);
+  if (std::ranges::contains(search.commands, command)) return {.modules = built_modules_in(".")};
+  if (const std::string change = outside_change_in(".", {script}); !change.empty()) return not_run(command, change);
+  const ProjectCopy copy;
+  search.build_shared = Search().build_shared;  // That would install the packages in the user's folder.
+  Recipe recipe;
+  if (declares_dependencies(package_in("."))) {
+    recipe.obstacle = install_packages(".", project_files() | std::ranges::to<std::set>(), search, recipe);
+    if (!recipe.obstacle.empty()) return recipe;
+    std::erase_if(recipe.commands,
+                  [&](const auto& install) { return std::ranges::contains(search.commands, install); });
+  }
+  return with_command(recipe, command, search);
+}
+
+Recipe recipe_of_make(const std::string& target, const Search& search) {
+  const std::string command = "make " + harness::quoted(target);
+  const ProjectCopy copy;
+  const std::string change = dry_run_make(target).outside_change;
+  return change.empty() ? with_command({}, command, search) : not_run(command, change);
+}
+
+// Only a script's name says that it's a build, and no test or release.
+bool is_build_script(const std::string& file) {
+  static const std::regex builds(R"((build|compile|make|wasm|emscripten|emcc)[^/]*\.sh$)");
+  static const std::regex does_more("deploy|install|publish|release|setup|test|upload");
+  const std::string name = lower_case(fs::path(file).filename());
+  return std::regex_search(name, builds) && !std::regex_search(name, does_more);
+}
+
+Recipe recipe_of_script(const std::string& file, const Search& search) {
+  const bool is_executable = (fs::status(file).permissions() & fs::perms::owner_exec) != fs::perms::none;
+  const std::string command = (is_executable ? "" : "bash ") + harness::quoted("./" + file);
+  const std::string change = effects_of(whole_file(file).value_or("")).outside_change;
+  if (!change.empty()) return not_run(command, change);
+  const ProjectCopy copy;
+  return with_command({}, command, search);
 }
 
 // Builds the programs that are neither benchmarks nor tests, because the project may ship them.
@@ -136,21 +182,22 @@ Preparation emsdk_preparation() {
           .programs = "/tmp/emsdk/upstream/emscripten"};
 }
 
-Recipe try_build(const std::vector<std::string>& files, const Search& search) {
+Recipe try_build(const std::vector<std::string>& files, const Search& search) try {
   if (!is_installed("emcc")) return {.obstacle = "emcc isn't installed: apt-get install emscripten, or use emsdk"};
-  const std::string script = package_script_command();
-  if (!script.empty()) {
-    const bool is_built = std::ranges::contains(search.commands, script);
-    return is_built ? Recipe{.modules = built_modules_in(".")} : recipe_of_command(script, search);
-  }
-  if (const std::string make = make_command(); !make.empty()) return recipe_of_command(make, search);
+  if (const std::string script = package_script(); !script.empty()) return recipe_of_package(script, search);
+  if (const std::string target = make_target(); !target.empty()) return recipe_of_make(target, search);
+  Recipe recipe = {.obstacle = files[0] + " names Emscripten, but init doesn't know how to start that build"};
   if (fs::exists("CMakeLists.txt")) {
     // An option such as one for -Werror may only work with the project's own version of Emscripten.
     const std::vector<std::string> options = own_emscripten_options(files);
-    Recipe recipe = recipe_of_cmake(search, options);
-    return recipe.has_suite() || options.empty() ? recipe : recipe_of_cmake(search, {});
+    recipe = recipe_of_cmake(search, options);
+    if (!recipe.has_suite() && !options.empty()) recipe = recipe_of_cmake(search, {});
   }
-  return {.obstacle = files[0] + " names Emscripten, but init doesn't know how to start that build"};
+  const auto script = std::ranges::find_if(files, is_build_script);
+  return recipe.has_suite() || script == files.end() ? recipe : recipe_of_script(*script, search);
+} catch (const Error& error) {
+  if (error.is_interrupt()) throw;
+  return {.obstacle = error.what()};
 }
 
 Recipe find(Search& search) {
@@ -160,7 +207,9 @@ Recipe find(Search& search) {
   Recipe recipe = try_build(files, search);
   recipe.what = "an Emscripten build";
   if (recipe.has_suite()) {
-    recipe.preparation = emsdk_preparation();
+    const Preparation of_packages = std::exchange(recipe.preparation, emsdk_preparation());
+    recipe.preparation.actions = of_packages.actions;
+    append_new(recipe.preparation.commands, of_packages.commands);
     if (!recipe.modules.empty())
       recipe.remarks.push_back(fmt::format("the gate compares the size of {}", fmt::join(recipe.modules, ", ")));
     return recipe;

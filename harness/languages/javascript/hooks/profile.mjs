@@ -6,8 +6,10 @@ import {dirname, relative, resolve} from "node:path";
 import {fileURLToPath} from "node:url";
 import {setFlagsFromString} from "node:v8";
 import {findImporters} from "./importers.mjs";
+import {useNamedModules} from "./named_modules.mjs";
 
-const {SWARMPERF_STACKS: file, SWARMPERF_SERVER: isServer} = process.env;
+const {SWARMPERF_STACKS: file, SWARMPERF_SERVER: isServer, SWARMPERF_NAMED_MODULES: namedModules} = process.env;
+if (namedModules) useNamedModules(namedModules);
 const interval = 500;  // microseconds
 // V8 inlines small functions into their callers, which would then be charged for their time.
 if (file) for (const engine of ["turbo", "maglev"]) setFlagsFromString(`--no-${engine}-inlining`);

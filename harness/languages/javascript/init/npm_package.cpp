@@ -23,26 +23,6 @@ namespace {
 using nlohmann::json;
 namespace fs = std::filesystem;
 
-// Searches the named scripts of a package, and the scripts that they call, for a command that may change something
-// outside the project. Returns that command, or "" if there is none.
-std::string outside_change_in(const std::string& folder, std::vector<std::string> names) {
-  const json package = package_in(folder);
-  if (!package.is_object() || !package.contains("scripts") || !package["scripts"].is_object()) return "";
-  const json& scripts = package["scripts"];
-  std::string lines;
-  for (std::size_t i = 0; i < names.size(); ++i) {
-    for (const std::string& name : {"pre" + names[i], names[i], "post" + names[i]}) {
-      if (!scripts.contains(name) || !scripts[name].is_string()) continue;
-      const std::string line = scripts[name].get<std::string>();
-      lines += line + "\n";
-      static const std::regex call(R"(\b(?:npm|pnpm|yarn|bun) +(?:run(?:-script)? +)?([\w:.-]+))");
-      for (std::sregex_iterator at(line.begin(), line.end(), call), end; at != end; ++at)
-        append_new(names, {(*at)[1].str()});
-    }
-  }
-  return effects_of(lines, folder).outside_change;
-}
-
 // Like outside_change_in(), for the scripts that run on installation, including those of the workspace's packages.
 std::string outside_change_by_install(const std::string& folder, const std::set<std::string>& files) {
   const json root_package = package_in(folder);
@@ -85,12 +65,30 @@ void collect_json_strings(const json& value, std::set<std::string>& texts) {
   for (const json& element : value) collect_json_strings(element, texts);
 }
 
+}  // namespace
+
+std::string outside_change_in(const std::string& folder, std::vector<std::string> names) {
+  const json package = package_in(folder);
+  if (!package.is_object() || !package.contains("scripts") || !package["scripts"].is_object()) return "";
+  const json& scripts = package["scripts"];
+  std::string lines;
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    for (const std::string& name : {"pre" + names[i], names[i], "post" + names[i]}) {
+      if (!scripts.contains(name) || !scripts[name].is_string()) continue;
+      const std::string line = scripts[name].get<std::string>();
+      lines += line + "\n";
+      static const std::regex call(R"(\b(?:npm|pnpm|yarn|bun) +(?:run(?:-script)? +)?([\w:.-]+))");
+      for (std::sregex_iterator at(line.begin(), line.end(), call), end; at != end; ++at)
+        append_new(names, {(*at)[1].str()});
+    }
+  }
+  return effects_of(lines, folder).outside_change;
+}
+
 bool declares_dependencies(const json& package) {
   constexpr const char* kinds[] = {"dependencies", "devDependencies", "optionalDependencies", "workspaces"};
   return std::ranges::any_of(kinds, [&](const char* kind) { return package.contains(kind); });
 }
-
-}  // namespace
 
 json package_in(const std::string& folder) {
   return harness::json_or_discarded(harness::whole_file(folder + "/package.json").value_or(""));

@@ -14,6 +14,12 @@ namespace setup {
 // Parses the package.json of a folder. The result isn't an object if the file is missing.
 nlohmann::json package_in(const std::string& folder);
 
+// Returns the first command in these scripts of a package, or in those that they call, that may change something
+// outside the project; or "".
+std::string outside_change_in(const std::string& folder, std::vector<std::string> names);
+
+bool declares_dependencies(const nlohmann::json& package);
+
 // Returns whether the package has a "build" script.
 bool has_build(const nlohmann::json& package);
 

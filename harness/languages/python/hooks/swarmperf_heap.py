@@ -7,6 +7,7 @@ import time
 from typing import Any, Callable, Dict, Iterator, List
 
 RUN_S = float(os.environ.get("SWARMPERF_RETENTION_S", 0))
+MAX_OVERRUN = 2
 MAX_PEAK_CALLS = 1000
 STACK_DEPTH = 12
 clock, sleep = time.perf_counter, time.sleep  # A test may replace them.
@@ -133,10 +134,12 @@ class HeapWatcher:
                 return
 
     def run_in_time(self, run: Callable[[int], Any], operations: int) -> int:
-        """Returns the number of operations that it ran. Watching slows small objects down several times, so there may be fewer."""
+        """Returns the number of operations that it ran. Watching slows small objects down several times, so there may be fewer.
+
+        The limit is proportional to RUN_S, because a leak only shows if a run that is asked to be longer does more operations."""
         trial = max(1, operations // 20)
         run(trial)
-        rest = min(operations, int(trial * (0.3 + 1.5 * RUN_S) / max(self.timed_s, 1e-9))) - trial
+        rest = min(operations, int(trial * MAX_OVERRUN * RUN_S / max(self.timed_s, 1e-9))) - trial
         if rest > 0:
             run(rest)
         return trial + max(0, rest)

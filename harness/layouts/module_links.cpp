@@ -1,0 +1,104 @@
+#include "harness/layouts/module_links.h"
+
+#include <cstdlib>
+#include <fstream>
+#include <ranges>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include "harness/layouts/compiler_wrappers.h"
+#include "harness/process/starting/shell.h"
+#include "harness/support/temporary.h"
+#include "harness/support/whole_file.h"
+
+namespace harness {
+namespace {
+
+namespace fs = std::filesystem;
+
+// CMake and emmake call Emscripten by its whole path, which bypasses a script in PATH. But each of its programs starts
+// the Python that EMSDK_PYTHON names. A record has the ending of the output, and then the words of the command. Each
+// ends with NUL.
+constexpr const char* python_script = R"(#!/bin/sh
+python=${SWARMPERF_EMSDK_PYTHON:-python3}
+case " $* " in
+  *" -c "*) exec "$python" "$@" ;;
+  *"/emcc.py "* | *"/em++.py "*) "$python" "$@" || exit ;;
+  *) exec "$python" "$@" ;;
+esac
+output=a.out.js previous=
+for argument; do
+  [ "$previous" = -o ] && output=$argument
+  previous=$argument
+done
+[ -f "${output%.*}.wasm" ] || exit 0
+sum=$(sha256sum < "${output%.*}.wasm")
+{
+  printf '%s\0' "${output##*.}" env -C "$PWD"
+  env -0 | grep -z -E '^EM(CC)?_'
+  printf '%s\0' "$python" "$@"
+} > "${0%/*}/commands/${sum%% *}"
+exit 0
+)";
+constexpr const char* link_ending = ".link";
+
+// Binaryen would otherwise merge a function into its only caller, which is often the benchmark.
+constexpr const char* naming_options =
+    "--profiling-funcs -sBINARYEN_EXTRA_PASSES=--one-caller-inline-max-function-size=0";
+
+std::string sha256_of(const fs::path& file) {
+  const std::string output = shell("sha256sum < " + quoted(file.string())).output;
+  return output.substr(0, output.find(' '));
+}
+
+}  // namespace
+
+ModuleLinks::ModuleLinks(fs::path source) : source_(std::move(source)), folder_(source_.string() + ".links/modules") {
+  write_script(folder_ / "python", python_script);
+  fs::create_directories(folder_ / "commands");
+}
+
+void ModuleLinks::add_to(std::map<std::string, std::string>& variables) const {
+  const char* const users_python = std::getenv("EMSDK_PYTHON");
+  // A build of another swarmperf may have started this one.
+  const bool is_our_script = std::getenv("SWARMPERF_EMSDK_PYTHON") != nullptr;
+  if (!is_our_script) variables["SWARMPERF_EMSDK_PYTHON"] = users_python != nullptr ? users_python : "python3";
+  variables["EMSDK_PYTHON"] = folder_ / "python";
+}
+
+void ModuleLinks::keep(const std::vector<std::string>& modules, const fs::path& copy, const std::string& final) const {
+  std::set<fs::path> used;
+  for (const std::string& module : modules) {
+    const fs::path record = folder_ / "commands" / sha256_of(source_ / module);
+    if (!fs::is_regular_file(record)) continue;
+    used.insert(record);
+    const std::string command = whole_file(record).value_or("");
+    std::ofstream(copy / (module + link_ending), std::ios::binary)
+        << (command | std::views::split(source_.native()) | std::views::join_with(final) |
+            std::ranges::to<std::string>());
+  }
+  for (const fs::path record : fs::directory_iterator(folder_ / "commands")) {
+    if (!used.contains(record)) fs::remove(record);
+  }
+}
+
+bool has_recorded_link(const fs::path& module) { return fs::exists(module.string() + link_ending); }
+
+void link_with_names(const fs::path& module, const fs::path& folder, double limit_s) {
+  const std::string record = whole_file(module.string() + link_ending).value_or("");
+  if (record.empty()) return;
+  const fs::path named = folder / (sha256_of(module) + ".wasm");
+  if (fs::exists(named)) return;
+  auto words = std::string_view(record).substr(0, record.size() - 1) | std::views::split('\0') |
+               std::ranges::to<std::vector<std::string>>();
+  // The ending decides whether the module stands alone, and the last -o counts.
+  const TemporaryFolder outputs;
+  const std::string ending = words[0];
+  std::string line;
+  for (const std::string& word : words | std::views::drop(1)) line += quoted(word) + " ";
+  line += std::string(naming_options) + " -o " + quoted(outputs.path + "/named." + ending);
+  if (shell(line, "", {}, limit_s).exit == 0) fs::copy_file(outputs.path + "/named.wasm", named);
+}
+
+}  // namespace harness
