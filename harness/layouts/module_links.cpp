@@ -78,8 +78,8 @@ void ModuleLinks::keep(const std::vector<std::string>& modules, const fs::path& 
         << (command | std::views::split(source_.native()) | std::views::join_with(final) |
             std::ranges::to<std::string>());
   }
-  for (const fs::path record : fs::directory_iterator(folder_ / "commands")) {
-    if (!used.contains(record)) fs::remove(record);
+  for (const fs::directory_entry& record : fs::directory_iterator(folder_ / "commands")) {
+    if (!used.contains(record.path())) fs::remove(record);
   }
 }
 
