@@ -38,6 +38,7 @@ dependencies:
   - libcurl=8
   - libsodium=1
   - lz4-c=1
+  - nettle=3
   - xsimd=14
   # WebAssembly
   - emscripten=4

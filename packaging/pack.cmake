@@ -24,6 +24,6 @@ execute_process(COMMAND getconf GNU_LIBC_VERSION OUTPUT_VARIABLE c_library OUTPU
 string(REPLACE "glibc " "" c_library "${c_library}")
 set(CPACK_DEBIAN_DEV_PACKAGE_DEPENDS "libbenchmark-dev, libc6-dev (>= ${c_library})")
 set(CPACK_DEBIAN_DEV_PACKAGE_RECOMMENDS
-    "libarchive-dev, libdw-dev, libfmt-dev, libsqlite3-dev, libsqlitecpp-dev, libtomlplusplus-dev, libutf8proc-dev, libxxhash-dev, nlohmann-json3-dev, zlib1g-dev, libcpp-httplib-dev, liblz4-dev, libsodium-dev, libcurl4-openssl-dev, libnats-dev, pkgconf")
+    "libarchive-dev, libdw-dev, libfmt-dev, libsqlite3-dev, libsqlitecpp-dev, libtomlplusplus-dev, libutf8proc-dev, libxxhash-dev, nlohmann-json3-dev, zlib1g-dev, libcpp-httplib-dev, liblz4-dev, libsodium-dev, nettle-dev, libcurl4-openssl-dev, libnats-dev, pkgconf")
 set(CPACK_COMPONENT_DEV_DESCRIPTION "Headers, libraries and a CMake package: declare benchmarks, measure from a program, or use the agent runtime.")
 include(CPack)

@@ -96,6 +96,7 @@ DOORS = {
     r"asio(\.hpp|/)": r"workloads/(runtime/agents/net|peers/asio\.peer)\.cpp|workloads/peers/asio_swarm\.h",
     r"curl/": r"workloads/runtime/llm/(http|url)\.cpp",
     r"nats/": r"workloads/(runtime/remote/server_connection|scalability/remote_asks\.native\.bench)\.cpp",
+    r"nettle/": r"workloads/runtime/signatures/digest\.cpp",
     r"sodium\.h": r"workloads/runtime/signatures/(libsodium\.cpp|.*\.test\.cpp)",
     r"emscripten": r"harness/bench/wasm_host\.cpp|workloads/runtime/js/.*\.wasm\.cpp",
     r"Eigen/": r".*\.test\.cpp|.*\.bench\.cpp|workloads/peers/eigen\.peer\.cpp",

@@ -63,6 +63,10 @@ inline constexpr bool is_array<std::array<T, size>> = true;
 // A type that is stored as its bytes.
 template <class T>
 concept Number = std::is_arithmetic_v<T> || std::is_enum_v<T>;
+// A vector or array whose elements are stored as they lie in memory. Not every byte is a valid bool.
+template <class T>
+concept Numbers = Number<typename T::value_type> && !std::is_same_v<typename T::value_type, bool> &&
+                  (is_a<T, std::vector> || is_array<T>);
 // A container of keys and values, such as std::map.
 template <class T>
 concept Map = requires {
@@ -305,6 +309,9 @@ void write(std::string& bytes, const T& value) {
   } else if constexpr (std::is_same_v<T, std::string>) {
     write_size(bytes, value.size());
     bytes += value;
+  } else if constexpr (Numbers<T>) {
+    if constexpr (!is_array<T>) write_size(bytes, value.size());
+    bytes.append(reinterpret_cast<const char*>(value.data()), value.size() * sizeof(typename T::value_type));
   } else if constexpr (is_array<T>) {
     for (const auto& each : value) write(bytes, each);
   } else if constexpr (is_a<T, std::optional>) {
@@ -377,6 +384,13 @@ bool read(std::string_view& bytes, T& value) {
     if (!read_size(bytes, size) || size > bytes.size()) return false;
     value = bytes.substr(0, size);
     bytes.remove_prefix(size);
+  } else if constexpr (Numbers<T>) {
+    constexpr std::size_t each = sizeof(typename T::value_type);
+    std::size_t size = value.size();
+    if (!(is_array<T> || read_size(bytes, size)) || size > bytes.size() / each) return false;
+    if constexpr (!is_array<T>) value.resize(size);
+    if (size > 0) std::memcpy(value.data(), bytes.data(), size * each);
+    bytes.remove_prefix(size * each);
   } else if constexpr (is_array<T>) {
     for (auto& each : value) {
       if (!read(bytes, each)) return false;

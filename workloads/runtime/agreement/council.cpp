@@ -2,69 +2,50 @@
 
 #include <algorithm>
 #include <random>
+#include <set>
 
-#include "kernels/crypto/sha256.h"
 #include "workloads/runtime/agreement/bytes.h"
+#include "workloads/runtime/signatures/batch_verifier.h"
+#include "workloads/runtime/signatures/digest.h"
 
 namespace workloads::agreement {
 namespace {
 
 using namespace swarm::consensus;
-using daa::crypto::message_of, daa::crypto::Signature;
+using daa::crypto::digest_of, daa::crypto::message_of, daa::crypto::Signature, daa::crypto::Signed;
 
-// Message kinds in addition to those of participant.h. The first starts a height, and carries the sender's pending
-// values. The second requests the certificate of a height.
-constexpr std::uint16_t pending_values_message = 32, certificate_request = 33;
+// Message kinds in addition to those of participant.h.
+constexpr std::uint16_t pending_values_message = 32;  // has values of its sender, or none; it also starts the height
+constexpr std::uint16_t height_request = 33;   // asks for the certificate of a height, or else for what was said at it
+constexpr std::uint16_t height_notice = 34;    // tells a member that it's behind
+constexpr std::uint16_t proposal_of_ids = 35;  // has the signature of a proposal, but only the ids of its values
 
 constexpr std::uint64_t resend_interval_us = 200'000, request_interval_us = 20'000;
-constexpr std::size_t id_bytes = 16, resend_queue_max = 8;
+constexpr int resend_doublings_max = 3, request_doublings_max = 6;
+constexpr std::size_t resend_queue_max = 8;
+// A shorter proposal costs less than a request for a missing value would.
+constexpr std::size_t whole_proposal_bytes_max = 4096;
 // Recent decisions stay in memory, because members that lag a little ask for them.
 constexpr std::size_t decisions_kept = 64;
 // These limit the memory that a hostile member can make the others use.
-constexpr std::size_t values_max = 4096, pending_values_max = 16384;
+constexpr std::size_t values_max = 4096;
 constexpr int rounds_ahead_max = 64;
 // Each round waits longer than the previous one, so even with a 1 ms timeout, this many rounds take three weeks. A
 // journal with a higher round wasn't written by a member, and restoring it would allocate state for every round.
 constexpr int rounds_max = 1 << 16;
-// Limits the total size of one decision's values, because a NATS message holds at most a megabyte by default.
-constexpr std::size_t decision_bytes_max = 512 * 1024;
 
-daa::crypto::Bytes32 digest_of(std::string_view text) {
-  daa::crypto::Bytes32 digest;
-  const std::uint8_t* const message = message_of(text).data();
-  kernels::sha256(&message, text.size(), 1, digest.data());
-  return digest;
-}
-
-// Parses the values and ids of a proposal. Returns nullopt if the input is malformed.
-std::optional<std::vector<Council::Entry>> parse_entries(std::string_view text) {
-  Reader reader(text);
-  std::vector<Council::Entry> entries;
-  for (std::uint32_t remaining = reader.number<std::uint32_t>(); remaining > 0 && !reader.is_short(); --remaining) {
-    const std::string_view id = reader.text(), value = reader.text();
-    if (id.size() != id_bytes || value.size() > value_bytes_max) return std::nullopt;
-    entries.push_back({std::string(id), std::string(value)});
-  }
-  if (!reader.ended_well()) return std::nullopt;
-  return entries;
-}
-
-std::array<char, id_bytes> id_of(const Council::Entry& entry) {
+std::array<char, id_bytes> id_of(const Entry& entry) {
   std::array<char, id_bytes> id{};
   entry.id.copy(id.data(), id.size());
   return id;
 }
 
-std::string serialise_entries(const std::deque<Council::Entry>& entries) {
-  std::size_t count = 0, bytes = 0;
-  for (; count < entries.size(); ++count) {
-    bytes += entries[count].value.size() + id_bytes + 8;
-    if (bytes > decision_bytes_max && count > 0) break;
-  }
-  Writer writer;
-  writer.number(std::uint32_t(count));
-  for (std::size_t i = 0; i < count; ++i) writer.text(entries[i].id).text(entries[i].value);
-  return writer.take();
+bool is_vote(std::uint16_t kind) { return kind == prevote || kind == precommit; }
+
+// The members on one thread share a verifier, because it keeps a table for each key.
+std::vector<std::size_t> forged_among(const std::vector<Signed>& all) {
+  thread_local daa::crypto::BatchVerifier verifier;
+  return verifier.invalid(all);
 }
 
 }  // namespace
@@ -76,7 +57,7 @@ std::string Council::statement(const Parts& parts) const {
   return Writer()
       .text("agreement")
       .text(members_.name)
-      .number(parts.kind)
+      .number(parts.kind == proposal_of_ids ? std::uint16_t(proposal) : parts.kind)
       .number(parts.height)
       .number(parts.round)
       .number(parts.valid_round)
@@ -86,14 +67,19 @@ std::string Council::statement(const Parts& parts) const {
 
 std::string Council::pack(Parts parts) const {
   parts.from = std::uint8_t(members_.own);
-  const std::string signed_text = statement(parts);
+  parts.signature = daa::crypto::sign(message_of(statement(parts)), members_.secret);
+  return serialise(parts);
+}
+
+std::string Council::serialise(const Parts& parts) {
   Writer writer;
   writer.number(parts.from).number(parts.kind).number(parts.height).number(parts.round).number(parts.valid_round);
   writer.bytes(parts.digest).text(parts.text).number(std::uint8_t(parts.proof.size()));
   for (const auto& [member, signature] : parts.proof) writer.number(member).bytes(signature);
-  return writer.bytes(daa::crypto::sign(message_of(signed_text), members_.secret)).take();
+  return writer.bytes(parts.signature).take();
 }
 
+// The text then points into the message. It isn't compared with the digest yet.
 bool Council::unpack(std::string_view message, Parts& parts) {
   Reader reader(message);
   parts.from = reader.number<std::uint8_t>();
@@ -108,19 +94,30 @@ bool Council::unpack(std::string_view message, Parts& parts) {
     parts.proof.emplace_back(member, reader.bytes<64>());
   }
   parts.signature = reader.bytes<64>();
-  return reader.ended_well() && parts.round >= 0 && (parts.text.empty() || digest_of(parts.text) == parts.digest);
+  return reader.ended_well() && parts.round >= 0;
 }
 
 // Verifies the votes attached to a message, and adds their signers to `voters`. Returns whether they form a quorum.
 bool Council::proves(const Parts& parts, std::uint16_t kind, int round, Voters& voters) {
   const std::string vote =
       statement({.kind = kind, .height = parts.height, .round = round, .valid_round = -1, .digest = parts.digest});
+  std::vector<Signed> signed_votes;
   for (const auto& [member, signature] : parts.proof) {
-    if (member >= members_.keys.size() || !daa::crypto::verify(message_of(vote), signature, members_.keys[member]))
-      return false;
+    if (member >= members_.keys.size()) return false;
+    signed_votes.push_back({message_of(vote), signature, members_.keys[member]});
     voters.add(member);
   }
-  return voters.count() >= quorum_of(participants());
+  return voters.count() >= quorum_of(participants()) && forged_among(signed_votes).empty();
+}
+
+bool Council::is_signed(const Parts& parts) const {
+  return daa::crypto::verify(message_of(statement(parts)), parts.signature, members_.keys[parts.from]);
+}
+
+// Returns null unless the value's text has arrived at this height.
+const Council::Value* Council::known_value(const Digest& digest) const {
+  const auto found = std::ranges::find(values_, digest, &Value::digest);
+  return found == values_.end() || found->text.empty() ? nullptr : &*found;
 }
 
 // Returns the number that identifies a value at this height, and assigns one if the digest is new.
@@ -140,36 +137,30 @@ bool Council::is_valid(std::string_view text) const {
                      [&](const Entry& entry) { return !ids_.contains(id_of(entry)) && seen.insert(entry.id).second; });
 }
 
-// Adds another member's pending values to ours, except for those that are already pending or decided.
-void Council::add_wanted(std::string_view text) {
-  const auto entries = parse_entries(text);
-  if (!entries) return;
-  for (const Entry& entry : *entries) {
-    if (wanted_.size() >= pending_values_max) return;
-    if (!ids_.contains(id_of(entry)) && wanted_ids_.insert(entry.id).second) wanted_.push_back(entry);
-  }
-}
-
 std::string Council::want(std::string value, std::uint64_t now_us) {
   now_us_ = now_us;
   std::random_device random;
   std::string id;
   while (id.size() < id_bytes) id += char(random());
-  wanted_ids_.insert(id);
-  wanted_.push_back({id, std::move(value)});
-  call();
+  pending_.add_own({id, std::move(value)});
+  if (const std::string text = pending_.announce(); !text.empty()) send_all(pending_message(text));
+  begin();
   go_on();
   return id;
 }
 
-// Broadcasts the pending values, so that the round's proposer can propose them.
-void Council::call() {
-  const std::string text = serialise_entries(wanted_);
-  send_all(pack({.kind = pending_values_message, .height = height_, .digest = digest_of(text), .text = text}));
-  begin();
+std::string Council::pending_message(const std::string& text) const {
+  return pack({.kind = pending_values_message, .height = height_, .digest = digest_of(text), .text = text});
 }
 
-void Council::greet() { send_all(pack({.kind = certificate_request, .height = height_})); }
+// Returns what another member needs from this one, if it has missed everything at this height.
+std::vector<std::string> Council::resends() const {
+  std::vector<std::string> messages = {pending_message(pending_.announced())};
+  messages.append_range(said_);
+  return messages;
+}
+
+void Council::greet() { send_all(pack({.kind = height_request, .height = height_})); }
 
 void Council::begin() {
   if (participant_) return;
@@ -180,7 +171,7 @@ void Council::begin() {
 }
 
 std::uint32_t Council::proposal_of(unsigned) {
-  std::string text = serialise_entries(wanted_);
+  std::string text = pending_.proposal();
   const std::uint32_t value = number_of(digest_of(text));
   values_[value - 1].text = std::move(text);
   values_[value - 1].is_valid = true;
@@ -213,7 +204,17 @@ void Council::broadcast(Message message) {
     said_.push_back(packed);
     if (said_.size() > resend_queue_max) said_.pop_front();
   }
-  send_all(packed);
+  const bool names_values = message.kind == proposal && parts.text.size() > whole_proposal_bytes_max;
+  if (message.kind != certificate && !names_values) return send_all(packed);
+  std::string ids;
+  if (names_values) {
+    for (const Entry& entry : parse_entries(parts.text).value_or(std::vector<Entry>())) ids += entry.id;
+    parts.kind = proposal_of_ids;
+  }
+  parts.from = std::uint8_t(members_.own);
+  parts.text = ids;
+  std::copy_n(packed.end() - 64, 64, parts.signature.begin());
+  send_all(serialise(parts));
 }
 
 // Serialises the value that this member is now locked on, with the prevotes that justify it. After a restart the member
@@ -243,49 +244,141 @@ void Council::receive(std::string_view message, std::uint64_t now_us) {
   now_us_ = now_us;
   Parts parts;
   if (!unpack(message, parts) || parts.from >= members_.keys.size()) return;
-  if (parts.kind == certificate) {  // a certificate may be relayed, and may even have come from this member
-    Voters voters;
-    if (parts.height != height_ || parts.text.empty() || !proves(parts, precommit, parts.round, voters)) return;
-    finish(parts.text, std::string(message));
-    messages_.push_back({parts.from, pack({.kind = certificate_request, .height = height_})});
-    return go_on();
-  }
-  if (parts.from == members_.own) return;
-  if (!daa::crypto::verify(message_of(statement(parts)), parts.signature, members_.keys[parts.from])) return;
-  if (parts.height < height_) {  // the sender is behind, but a late vote needs no reply
-    if (parts.kind >= pending_values_message) messages_.push_back({parts.from, certificate_of(parts.height)});
-    return;
-  }
-  if (parts.height > height_) {
-    if (now_us < asked_us_) return;
-    asked_us_ = now_us + request_interval_us;
-    return messages_.push_back({parts.from, pack({.kind = certificate_request, .height = height_})});
-  }
-  if (parts.kind == certificate_request) return;
-  if (parts.kind == pending_values_message) add_wanted(parts.text);
-  begin();
-  keep_up(parts.from, parts.round);
-  if (parts.kind <= precommit && parts.round <= participant_->round() + rounds_ahead_max) {
-    Message incoming{.from = parts.from, .kind = parts.kind, .round = parts.round, .valid_round = parts.valid_round};
-    if (values_.size() >= values_max) return;
-    if (parts.digest != Digest{}) incoming.value = number_of(parts.digest);
-    if (parts.kind == proposal) {
-      if (incoming.value == nothing || parts.text.empty() || parts.valid_round >= parts.round) return;
-      Voters voters;
-      if (parts.valid_round >= 0 && !proves(parts, prevote, parts.valid_round, voters)) return;
-      incoming.proof = voters.bits;
-      for (const auto& [member, signature] : parts.proof)
-        votes_[{prevote, parts.valid_round, incoming.value, member}] = signature;
-      Value& value = values_[incoming.value - 1];
-      value.is_valid = is_valid(parts.text);
-      value.text = std::move(parts.text);
-    } else {
-      if (parts.valid_round != -1) return;  // its signature would prove nothing to others
-      votes_[{parts.kind, parts.round, incoming.value, parts.from}] = parts.signature;
-    }
-    participant_->receive(incoming);
+  if (!is_worth_verifying(parts)) return;
+  if (parts.kind == certificate) {
+    receive_certificate(std::move(parts));
+  } else if (is_vote(parts.kind) && parts.height == height_ && participant_ && parts.round == participant_->round()) {
+    parts.text = {};
+    parts.proof = {};
+    unverified_.push_back(std::move(parts));
+  } else if (is_signed(parts)) {
+    receive_signed(std::move(parts));
   }
   go_on();
+}
+
+// Most messages come too late to matter, and a signature costs far more than these checks.
+bool Council::is_worth_verifying(const Parts& parts) const {
+  // A certificate may be relayed, and may even have come from this member.
+  if (parts.kind == certificate) return parts.height == height_;
+  if (parts.from == members_.own) return false;
+  if (parts.kind == pending_values_message) return !parts.text.empty() || parts.height != height_ || !participant_;
+  if (parts.height > height_) return now_us_ >= asked_us_;
+  if (parts.kind == height_request) return parts.height < height_ || participant_.has_value();
+  if (parts.height < height_ || parts.kind == height_notice) return false;
+  if (!is_vote(parts.kind)) return parts.kind == proposal || parts.kind == proposal_of_ids;
+  // Nobody else could check the signature of a vote that has a valid round.
+  if (parts.valid_round != -1) return false;
+  const auto value = std::ranges::find(values_, parts.digest, &Value::digest);
+  const auto number = value == values_.end() ? nothing : std::uint32_t(value - values_.begin() + 1);
+  if (number == nothing && parts.digest != Digest{}) return true;
+  if (votes_.contains({parts.kind, parts.round, number, parts.from})) return false;
+  const bool is_current = participant_ && parts.round == participant_->round();
+  return !is_current || participant_->tally(Kind(parts.kind)).count(number) < quorum_of(participants());
+}
+
+void Council::receive_certificate(Parts parts) {
+  Voters voters;
+  if (!proves(parts, precommit, parts.round, voters)) return;
+  // Only a certificate that was asked for has its value.
+  const bool was_asked_for = !parts.text.empty();
+  if (const Value* const value = known_value(parts.digest)) {
+    parts.text = value->text;
+  } else if (!was_asked_for || digest_of(parts.text) != parts.digest) {
+    begin();  // If the request is lost, a resend gets a height_notice.
+    return ask_for_decision(parts.from);
+  }
+  finish(parts.text, serialise(parts));
+  if (was_asked_for) messages_.push_back({parts.from, pack({.kind = height_request, .height = height_})});
+}
+
+void Council::ask_for_decision(unsigned member) {
+  if (now_us_ < asked_us_) return;
+  asked_us_ = now_us_ + (request_interval_us << requests_);
+  requests_ = std::min(requests_ + 1, request_doublings_max);
+  messages_.push_back({member, pack({.kind = height_request, .height = height_})});
+}
+
+void Council::receive_signed(Parts parts) {
+  // A value is only sent once, so it counts even if its sender is at another height.
+  if (parts.kind == pending_values_message && digest_of(parts.text) == parts.digest) {
+    for (Entry& entry : parse_entries(parts.text).value_or(std::vector<Entry>())) {
+      if (!ids_.contains(id_of(entry))) pending_.add_other(std::move(entry));
+    }
+    if (parts.height == height_ || !pending_.empty()) begin();
+  }
+  if (parts.height > height_) {
+    ask_for_decision(parts.from);
+  } else if (parts.height < height_) {
+    const bool wants_decision = parts.kind == height_request;
+    messages_.push_back(
+        {parts.from, wants_decision ? certificate_of(parts.height) : pack({.kind = height_notice, .height = height_})});
+  } else if (parts.kind == height_request) {
+    for (std::string& message : resends()) messages_.push_back({parts.from, std::move(message)});
+  } else if (parts.kind != pending_values_message) {
+    begin();
+    keep_up(parts.from, parts.round);
+    if (parts.round > participant_->round() + rounds_ahead_max || values_.size() >= values_max) return;
+    if (is_vote(parts.kind)) return count_vote(parts);
+    receive_proposal(std::move(parts));
+  }
+}
+
+void Council::receive_proposal(Parts parts) {
+  if (parts.from != proposer(parts.round) || parts.valid_round >= parts.round) return;
+  Voters voters;
+  if (parts.valid_round >= 0 && !proves(parts, prevote, parts.valid_round, voters)) return;
+  if (known_value(parts.digest) == nullptr) {
+    const bool is_whole = parts.kind == proposal;
+    std::string text = is_whole ? std::string(parts.text) : pending_.text_of(parts.text).value_or("");
+    if (text.empty() || digest_of(text) != parts.digest) {
+      if (!is_whole) messages_.push_back({parts.from, pack({.kind = height_request, .height = height_})});
+      return;
+    }
+    Value& value = values_[number_of(parts.digest) - 1];
+    value.is_valid = is_valid(text);
+    value.text = std::move(text);
+  }
+  const std::uint32_t number = number_of(parts.digest);
+  for (const auto& [member, signature] : parts.proof) {
+    if (parts.valid_round >= 0) votes_[{prevote, parts.valid_round, number, member}] = signature;
+  }
+  participant_->receive({.from = parts.from,
+                         .kind = proposal,
+                         .round = parts.round,
+                         .valid_round = parts.valid_round,
+                         .value = number,
+                         .proof = voters.bits});
+}
+
+void Council::count_vote(const Parts& vote) {
+  const std::uint32_t number = vote.digest == Digest{} ? nothing : number_of(vote.digest);
+  votes_[{vote.kind, vote.round, number, vote.from}] = vote.signature;
+  participant_->receive({.from = vote.from, .kind = vote.kind, .round = vote.round, .value = number});
+}
+
+// Forged and repeated votes only make the batch due earlier.
+bool Council::are_unverified_votes_due() const {
+  if (unverified_.empty()) return false;
+  if (unverified_.front().round != participant_->round()) return true;
+  return std::ranges::any_of(std::array{prevote, precommit}, [&](Kind kind) {
+    const auto waiting = std::size_t(std::ranges::count(unverified_, std::uint16_t(kind), &Parts::kind));
+    return waiting > 0 && waiting + participant_->tally(kind).anyone.count() >= quorum_of(participants());
+  });
+}
+
+void Council::verify_votes() {
+  const std::vector<Parts> votes = std::exchange(unverified_, {});
+  std::vector<std::string> statements;
+  std::vector<Signed> signed_votes;
+  statements.reserve(votes.size());
+  for (const Parts& vote : votes)
+    signed_votes.push_back(
+        {message_of(statements.emplace_back(statement(vote))), vote.signature, members_.keys[vote.from]});
+  const std::vector<std::size_t> forged = forged_among(signed_votes);
+  for (std::size_t i = 0; i < votes.size(); ++i) {
+    if (!std::ranges::binary_search(forged, i)) receive_signed(votes[i]);
+  }
 }
 
 // Skips to the highest round that more than `max_faulty` members have reached, so that at least one of them is honest.
@@ -303,8 +396,9 @@ void Council::keep_up(unsigned member, int round) {
 void Council::go_on() {
   for (;;) {
     if (decided_ != nothing) {
-      const std::string text = values_[decided_ - 1].text;
-      finish(text, std::move(certificate_));
+      finish(values_[decided_ - 1].text, std::move(certificate_));
+    } else if (are_unverified_votes_due()) {
+      verify_votes();
     } else if (!timers_.empty() && timers_.begin()->first <= now_us_) {
       const Message message = timers_.begin()->second;
       timers_.erase(timers_.begin());
@@ -316,13 +410,11 @@ void Council::go_on() {
 }
 
 // Appends the decided values to the log, and advances to the next height.
-void Council::finish(const std::string& text, std::string certificate) {
+void Council::finish(std::string_view text, std::string certificate) {
   std::vector<Entry> entries = parse_entries(text).value_or(std::vector<Entry>{});
-  for (const Entry& entry : entries) {
-    ids_.insert(id_of(entry));
-    if (wanted_ids_.erase(entry.id) > 0)
-      std::erase_if(wanted_, [&](const Entry& wanted) { return wanted.id == entry.id; });
-  }
+  for (const Entry& entry : entries) ids_.insert(id_of(entry));
+  pending_.remove(entries);
+  const bool proposer_had_nothing = entries.empty();
   records_.push_back(record_of_decision + certificate);
   begins_.push_back(size_);
   size_ += entries.size();
@@ -338,7 +430,12 @@ void Council::finish(const std::string& text, std::string certificate) {
   voted_round_ = locked_round_ = -1;
   rounds_.clear();
   asked_us_ = 0;
-  if (!wanted_.empty()) call();
+  resends_ = requests_ = 0;
+  unverified_.clear();
+  const std::string announced = pending_.announce();
+  if (pending_.empty()) return;
+  send_all(pending_message(proposer_had_nothing ? pending_.announced() : announced));
+  begin();
 }
 
 std::string Council::certificate_of(std::uint64_t height) const {
@@ -353,16 +450,17 @@ Council::Entry Council::entry(std::uint64_t index) const {
   const std::size_t offset = index - begins_[height];
   if (height >= first) return last_[height - first].entries[offset];
   Parts parts;
-  unpack(certificate_of(height), parts);
+  const std::string stored = certificate_of(height);
+  unpack(stored, parts);
   return parse_entries(parts.text).value()[offset];
 }
 
 void Council::ring(std::uint64_t now_us) {
   now_us_ = now_us;
   if (participant_ && now_us >= say_again_us_) {
-    say_again_us_ = now_us + resend_interval_us;
-    for (const std::string& message : said_) send_all(message);
-    call();
+    resends_ = std::min(resends_ + 1, resend_doublings_max);
+    say_again_us_ = now_us + (resend_interval_us << resends_);
+    for (const std::string& message : resends()) send_all(message);
   }
   go_on();
 }
@@ -382,7 +480,7 @@ void Council::restore(std::string_view record) {
     const auto height = reader.number<std::uint64_t>();
     const auto round = reader.number<std::int32_t>();
     if (reader.ended_well() && height == height_ && round >= 0 && round < rounds_max) voted_round_ = round;
-  } else if (!unpack(message, parts) || parts.height != height_) {
+  } else if (!unpack(message, parts) || parts.height != height_ || digest_of(parts.text) != parts.digest) {
     return;
   } else if (record[0] == record_of_decision) {
     finish(parts.text, std::string(message));  // the certificate was verified before it was recorded
@@ -392,7 +490,7 @@ void Council::restore(std::string_view record) {
     locked_by_ = voters;
     for (const auto& [member, signature] : parts.proof) votes_[{prevote, locked_round_, locked_, member}] = signature;
     values_[locked_ - 1].is_valid = is_valid(parts.text);
-    values_[locked_ - 1].text = std::move(parts.text);
+    values_[locked_ - 1].text = parts.text;
   }
   records_.clear();
 }

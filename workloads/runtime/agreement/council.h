@@ -6,6 +6,8 @@
 // was offline catches up through certificates: a value with the signatures of a quorum. Decisions and votes must
 // survive a restart, so they're returned as records. The caller must store the records before it sends the messages
 // that depend on them.
+//
+// A value travels to each member once. Proposals and certificates then name it, and a member that lacks it asks.
 #pragma once
 
 #include <array>
@@ -13,7 +15,6 @@
 #include <functional>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -21,6 +22,7 @@
 #include <vector>
 
 #include "workloads/runtime/agreement/participant.h"
+#include "workloads/runtime/agreement/pending_values.h"
 #include "workloads/runtime/signatures/libsodium.h"
 
 namespace workloads::agreement {
@@ -34,9 +36,6 @@ struct Membership {
   std::uint64_t timeout_us = 50'000;  // after this time, the next member replaces a silent proposer
 };
 
-// The longest value that can be proposed.
-inline constexpr std::size_t value_bytes_max = 256 * 1024;
-
 class Council final : swarm::consensus::Table {
  public:
   // A message for another member. `to` is an index in Membership::keys.
@@ -44,10 +43,7 @@ class Council final : swarm::consensus::Table {
     unsigned to;
     std::string letter;  // the message's bytes
   };
-  // A decided value, with the id that its proposer gave it.
-  struct Entry {
-    std::string id, value;
-  };
+  using Entry = agreement::Entry;
 
   explicit Council(Membership membership);
   Council(const Council&) = delete;
@@ -93,7 +89,7 @@ class Council final : swarm::consensus::Table {
     std::uint64_t height = 0;
     std::int32_t round = 0, valid_round = -1;
     Digest digest{};
-    std::string text = {};
+    std::string_view text = {};
     std::vector<std::pair<std::uint8_t, daa::crypto::Signature>> proof = {};
     daa::crypto::Signature signature{};
   };
@@ -109,15 +105,26 @@ class Council final : swarm::consensus::Table {
 
   std::string statement(const Parts& parts) const;
   std::string pack(Parts parts) const;
+  static std::string serialise(const Parts& parts);
   static bool unpack(std::string_view message, Parts& parts);
   bool proves(const Parts& parts, std::uint16_t kind, int round, swarm::consensus::Voters& voters);
   std::uint32_t number_of(const Digest& digest);
   bool is_valid(std::string_view text) const;
-  void add_wanted(std::string_view text);
-  void call();
+  const Value* known_value(const Digest& digest) const;
+  bool is_signed(const Parts& parts) const;
+  bool is_worth_verifying(const Parts& parts) const;
+  void receive_certificate(Parts parts);
+  void receive_signed(Parts parts);
+  void receive_proposal(Parts parts);
+  void count_vote(const Parts& vote);
+  bool are_unverified_votes_due() const;
+  void verify_votes();
+  void ask_for_decision(unsigned member);
+  std::string pending_message(const std::string& text) const;
+  std::vector<std::string> resends() const;
   void begin();
   void go_on();
-  void finish(const std::string& text, std::string certificate);
+  void finish(std::string_view text, std::string certificate);
   std::string lock_on(const Message& vote) const;
   void keep_up(unsigned member, int round);
   void send_all(const std::string& message);
@@ -144,13 +151,15 @@ class Council final : swarm::consensus::Table {
   std::multimap<std::uint64_t, Message> timers_;
   std::deque<std::string> said_;  // sent at this height; resent if there's no progress
   std::uint64_t say_again_us_ = 0, asked_us_ = 0;
+  int resends_ = 0, requests_ = 0;  // at this height; each doubles the pause before the next
+  // Votes have no effect until they may make a quorum, so they wait for that, and are then verified in one batch.
+  std::vector<Parts> unverified_;
   // Restored from the previous process: this member's last vote and lock at this height.
   int voted_round_ = -1, locked_round_ = -1;
   std::uint32_t locked_ = 0;
   swarm::consensus::Voters locked_by_;
   std::vector<int> rounds_;  // the highest round that each member has reached at this height
-  std::deque<Entry> wanted_;
-  std::set<std::string, std::less<>> wanted_ids_;
+  PendingValues pending_;
   std::unordered_set<Id, HashOfId> ids_;  // ids that are already in the log
   std::deque<Decision> last_;             // the most recent decisions
   std::vector<std::uint64_t> begins_;     // for each height, the log index of its first value

@@ -73,12 +73,16 @@ class SimulatedNetwork {
 
   std::vector<Node> nodes;
   std::uint64_t now_us = 0;
+  std::size_t sent_bytes = 0;
+  std::function<void(Council::Outgoing&)> tamper = [](Council::Outgoing&) {};
   unsigned cut_off = 0;  // bit mask of the members that can neither send nor receive
 
  private:
   void send_from(Node& from) {
     for (std::string& record : from.council->take_records()) from.records.push_back(std::move(record));
     for (Council::Outgoing& message : from.council->take_letters()) {
+      sent_bytes += message.letter.size();
+      tamper(message);
       const bool is_reachable =
           (from.recipients >> message.to & 1) != 0 && ((cut_off >> message.to | cut_off >> from.member) & 1) == 0;
       if (is_reachable && double(random_()) >= loss_ * 4294967296.0)
@@ -130,6 +134,56 @@ TEST(Council, AgreesOnValuesAndTheirOrder) {
         expect_agreement(network, all, std::to_string(members) + " members, seed " + std::to_string(seed));
       }
     }
+  }
+}
+
+// Returns whether each member's log has gained `count` values.
+bool agrees_on_large_values(SimulatedNetwork& network, std::size_t count, std::size_t bytes) {
+  for (std::size_t i = 0; i < count; ++i) network.want(i % network.nodes.size(), std::string(bytes, char(i)));
+  const auto has_all = [&](const SimulatedNetwork::Node& node) { return node.council->size() == count; };
+  return network.run([&] { return std::ranges::all_of(network.nodes, has_all); });
+}
+
+TEST(Council, SendsAValueToEachMemberAboutOnce) {
+  constexpr std::size_t members = 10, bytes = 100'000;
+  SimulatedNetwork network(members, 0, 1);
+  for (unsigned i = 0; i < members; ++i) network.add(i);
+  ASSERT_TRUE(agrees_on_large_values(network, members, bytes));
+  EXPECT_LT(network.sent_bytes, 2 * members * (members - 1) * bytes);
+}
+
+TEST(Council, FetchesLargeValuesThatWereLost) {
+  for (std::uint64_t seed = 1; seed <= 5; ++seed) {
+    SimulatedNetwork network(4, 0.2, seed);
+    for (unsigned i = 0; i < 4; ++i) network.add(i);
+    ASSERT_TRUE(agrees_on_large_values(network, 40, 60'000)) << seed;
+    for (std::size_t node = 1; node < 4; ++node) EXPECT_TRUE(network.log_of(node) == network.log_of(0)) << seed;
+  }
+}
+
+TEST(Council, SendsLittleWhileThereIsNoQuorum) {
+  constexpr std::size_t values = 20, bytes = 100'000;
+  SimulatedNetwork network(4, 0, 1);
+  network.add(1, 0);
+  for (std::size_t i = 0; i < values; ++i) network.want(0, std::string(bytes, 'x'));
+  network.run([&] { return network.now_us > 10'000'000; });
+  EXPECT_LT(network.sent_bytes, 20'000'000u) << "three members get half a megabyte, about ten times";
+}
+
+// Votes are verified in batches, so one forged signature must neither count nor spoil the others.
+TEST(Council, CountsNoForgedVotes) {
+  for (const unsigned forgers : {2u, 3u}) {
+    SimulatedNetwork network(7, 0, 1);
+    for (unsigned i = 0; i < 7; ++i) network.add(i);
+    network.tamper = [&](Council::Outgoing& message) {
+      const unsigned sender = std::uint8_t(message.letter[0]);
+      if (sender < 7 - forgers) return;
+      message.letter[message.letter.size() - 20] ^= 1;
+      if (message.letter[1] == swarm::consensus::certificate) message.letter.clear();  // Its proof would count.
+    };
+    network.want(0, "value");
+    network.run([&] { return network.now_us > 2'000'000; });
+    EXPECT_EQ(network.log_of(0).size(), forgers == 2 ? 1u : 0u) << "a quorum is five";
   }
 }
 

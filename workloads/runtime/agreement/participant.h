@@ -120,6 +120,11 @@ class Participant {
   void receive(const Message& message);
   bool decided() const { return decided_; }
   int round() const { return round_; }
+  // Returns the prevotes or precommits of the current round, which has to have started.
+  const Tally& tally(Kind kind) const {
+    const Round& current = rounds_[std::size_t(round_)];
+    return kind == prevote ? current.prevotes : current.precommits;
+  }
 
  private:
   enum class Step { propose, prevote, precommit };

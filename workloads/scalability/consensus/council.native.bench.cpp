@@ -42,7 +42,7 @@ std::uint64_t agree(const std::vector<Membership>& memberships) {
 }
 
 BENCH({.name = "scalability/signed_consensus",
-       .params = grid("members", {4}),
+       .params = grid("members", {4, 20}),
        .make = [](const Params& params) -> std::unique_ptr<Work> {
          const auto members = unsigned(params["members"]);
          return op([memberships = memberships_of(members)] { return agree(memberships); })
