@@ -1,12 +1,12 @@
 // Blocks of B are copied into panels as wide as a tile, by the first tile that reads them; A is read in place. Where B
-// fits the caches anyway, or few rows use it, the same tile reads it in place; one row of A is a vector
-// (gemv_transposed.h, gemm_row.h).
+// fits the caches anyway, or few rows use it, the same tile reads it in place; one row of A or one column of
+// B is a vector (gemv_rows.h, gemv_transposed.h, gemm_row.h).
 #include "kernels/linear/gemm.h"
 
 #include "kernels/linear/gemm_pack.h"
 #include "kernels/linear/gemm_row.h"
 #include "kernels/linear/gemm_tile.h"
-#include "kernels/linear/gemv_transposed.h"
+#include "kernels/linear/gemv_rows.h"
 
 namespace kernels::KERNEL_ISA {
 namespace {
@@ -143,38 +143,27 @@ void few_transposed(const Gemm& g, float* workspace) {
   }
 }
 
-// Very few rows times the transpose of B: rows of A and of B meet as they lie, `together` rows of B at a time.
-template <size together>
-void dots(const Gemm& g, size i, size j) {
-  const float* a = g.a + i * g.a_stride;
-  const float* b = g.b + j * g.b_stride;
-  vec<float> total[together];
-  KERNEL_UNROLL for (size t = 0; t < together; ++t) total[t] = vec<float>(0.0f);
-  size p = 0;
-  for (; p + lanes<float> <= g.k; p += lanes<float>) {
-    const vec<float> left = load(a + p);
-    KERNEL_UNROLL for (size t = 0; t < together; ++t) total[t] = fma(left, load(b + t * g.b_stride + p), total[t]);
-  }
-  if (p < g.k) {
-    const vec<float> left = load_some(a + p, g.k - p);
-    KERNEL_UNROLL for (size t = 0; t < together; ++t) {
-      total[t] = fma(left, load_some(b + t * g.b_stride + p, g.k - p), total[t]);
-    }
-  }
-  float* c = g.c + i * g.c_stride + j;
-  KERNEL_UNROLL for (size t = 0; t < together; ++t) {
-    const float scaled = g.alpha * sum(total[t]);
-    c[t] = g.beta == 0 ? scaled : g.beta * c[t] + scaled;
-  }
+// Very few rows times the transpose of B: rows of A and of B meet as they lie.
+void rows_meet_rows(const Gemm& g) {
+  for (size i = 0; i < g.m; ++i)
+    matrix_times_vector({g.n, g.k, g.b, g.b_stride, g.a + i * g.a_stride, g.c + i * g.c_stride, g.alpha, g.beta});
 }
 
-void rows_meet_rows(const Gemm& g) {
-  constexpr size together = 4;
-  for (size i = 0; i < g.m; ++i) {
-    size j = 0;
-    for (; j + together <= g.n; j += together) dots<together>(g, i, j);
-    for (; j < g.n; ++j) dots<1>(g, i, j);
+// A single row or column without gaps is the same in memory whether it's transposed or not.
+Gemm without_needless_transposes(Gemm g) {
+  if (g.transpose_a && (g.k == 1 || (g.m == 1 && g.a_stride == 1))) {
+    g.transpose_a = false;
+    g.a_stride = g.k;
   }
+  if (g.transpose_b && (g.n == 1 || (g.k == 1 && g.b_stride == 1))) {
+    g.transpose_b = false;
+    g.b_stride = g.n;
+  }
+  return g;
+}
+
+bool is_matrix_times_vector(const Gemm& g) {
+  return g.n == 1 && !g.packed && g.b_stride == 1 && (g.c_stride == 1 || g.m == 1);
 }
 
 // Where B's packed panels lie: those of one block of the depth side by side, the blocks after each other.
@@ -277,10 +266,15 @@ void scale(const Gemm& g) {
 
 }  // namespace
 
-void gemm_in(const Gemm& g, float* workspace) {
-  if (g.m == 0 || g.n == 0) return;
+void gemm_in(const Gemm& asked, float* workspace) {
+  if (asked.m == 0 || asked.n == 0) return;
+  const Gemm g = without_needless_transposes(asked);
+  if (is_matrix_times_vector(g)) {
+    const size rows = g.transpose_a ? g.k : g.m, columns = g.transpose_a ? g.m : g.k;
+    return matrix_times_vector({rows, columns, g.a, g.a_stride, g.b, g.c, g.alpha, g.beta, g.transpose_a});
+  }
   const bool plain = !g.transpose_a && !g.transpose_b && !g.packed;
-  if (plain && g.m == 1) return transposed({g.k, g.n, g.b, g.b_stride, g.a, g.c, g.alpha, g.beta, true});
+  if (plain && g.m == 1) return matrix_times_vector({g.k, g.n, g.b, g.b_stride, g.a, g.c, g.alpha, g.beta, true});
   if (g.packed && g.m == 1 && !g.transpose_a) return packed_row(g, packed_depth(g));
   if (g.beta != 0 && g.beta != 1) {
     scale(g);
@@ -295,7 +289,7 @@ void gemm_in(const Gemm& g, float* workspace) {
     few_transposed(g, workspace);
   } else if (g.k == 0 || (plain && (g.k * g.n <= direct_limit || g.m <= shape.rows))) {
     in_place(g, workspace);
-  } else if (b_transposed && g.m <= 4) {
+  } else if (b_transposed && g.m <= 4 && (g.m == 1 || g.k >= lanes<float>)) {
     rows_meet_rows(g);
   } else {
     blocked(g, workspace);

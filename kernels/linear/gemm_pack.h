@@ -34,15 +34,13 @@ KERNEL_NOINLINE void transpose(const float* from, size from_stride, size m, size
   }
 }
 
-// Copies a panel of op(B), `width` columns from row p on, the rest up to `wide` zero.
+// Copies a panel of op(B), `width` columns from row p on, the rest of its last vector zero.
 KERNEL_NOINLINE void pack_panel(const Gemm& g, size p, size j, size depth, size width, float* panel) {
+  const size padded = (width + lanes<float> - 1) / lanes<float> * lanes<float>;
   if (g.transpose_b) {
-    transpose(g.b + j * g.b_stride + p, g.b_stride, width, depth, panel, wide);
-    if (width == wide) return;
-    for (size y = 0; y < depth; ++y) {
-      for (size x = width; x < wide; ++x) panel[y * wide + x] = 0;
-    }
-    return;
+    for (size y = 0; y < depth && width < padded; ++y)
+      store(panel + y * wide + padded - lanes<float>, vec<float>(0.0f));
+    return transpose(g.b + j * g.b_stride + p, g.b_stride, width, depth, panel, wide);
   }
   const float* from = g.b + p * g.b_stride + j;
   if (width == wide) {
@@ -54,12 +52,7 @@ KERNEL_NOINLINE void pack_panel(const Gemm& g, size p, size j, size depth, size 
   const size whole = width / lanes<float> * lanes<float>;
   for (size d = 0; d < depth; ++d, panel += wide, from += g.b_stride) {
     for (size x = 0; x < whole; x += lanes<float>) store(panel + x, load(from + x));
-    size x = whole;
-    if (x < width) {
-      store(panel + x, load_some(from + x, width - x));
-      x += lanes<float>;
-    }
-    for (; x < wide; x += lanes<float>) store(panel + x, vec<float>(0.0f));
+    if (whole < width) store(panel + whole, load_some(from + whole, width - whole));
   }
 }
 

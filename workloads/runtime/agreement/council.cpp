@@ -34,9 +34,9 @@ constexpr int rounds_ahead_max = 64;
 // journal with a higher round wasn't written by a member, and restoring it would allocate state for every round.
 constexpr int rounds_max = 1 << 16;
 
-std::array<char, id_bytes> id_of(const Entry& entry) {
+std::array<char, id_bytes> id_of(std::string_view text) {
   std::array<char, id_bytes> id{};
-  entry.id.copy(id.data(), id.size());
+  text.copy(id.data(), id.size());
   return id;
 }
 
@@ -133,8 +133,9 @@ bool Council::is_valid(std::string_view text) const {
   const auto entries = parse_entries(text);
   if (!entries) return false;
   std::set<std::string_view> seen;
-  return std::all_of(entries->begin(), entries->end(),
-                     [&](const Entry& entry) { return !ids_.contains(id_of(entry)) && seen.insert(entry.id).second; });
+  return std::all_of(entries->begin(), entries->end(), [&](const Entry& entry) {
+    return !ids_.contains(id_of(entry.id)) && seen.insert(entry.id).second;
+  });
 }
 
 std::string Council::want(std::string value, std::uint64_t now_us) {
@@ -154,9 +155,9 @@ std::string Council::pending_message(const std::string& text) const {
 }
 
 // Returns what another member needs from this one, if it has missed everything at this height.
-std::vector<std::string> Council::resends() const {
+std::vector<std::string> Council::resends(Values values) const {
   std::vector<std::string> messages = {pending_message(pending_.announced())};
-  messages.append_range(said_);
+  for (const std::string& message : said_) messages.push_back(values == Values::whole ? message : abridged(message));
   return messages;
 }
 
@@ -164,7 +165,7 @@ void Council::greet() { send_all(pack({.kind = height_request, .height = height_
 
 void Council::begin() {
   if (participant_) return;
-  say_again_us_ = now_us_ + resend_interval_us;
+  postpone_resend();
   participant_.emplace(static_cast<Table&>(*this), members_.own);
   if (locked_round_ >= 0) participant_->lock(locked_, locked_round_, locked_by_);
   participant_->start(voted_round_ + 1);
@@ -191,31 +192,40 @@ void Council::broadcast(Message message) {
       parts.proof.emplace_back(std::uint8_t(member), votes_.at({kind, round, message.value, member}));
     }
   }
+  if (message.kind == certificate) {  // Its votes prove it, so it needs no signature of its own.
+    parts.from = std::uint8_t(members_.own);
+    certificate_ = serialise(parts);
+    return send_all(abridged(certificate_));
+  }
   std::string packed = pack(parts);
-  if (message.kind == certificate) {
-    certificate_ = packed;
-  } else {
-    if (!has_proof) {
-      Signature& own_signature = votes_[{message.kind, message.round, message.value, members_.own}];
-      std::copy_n(packed.end() - 64, 64, own_signature.begin());
-    }
-    if (message.kind == precommit && message.value != nothing) records_.push_back("l" + lock_on(message));
-    records_.push_back(Writer().number('v').number(height_).number(message.round).take());
-    said_.push_back(packed);
-    if (said_.size() > resend_queue_max) said_.pop_front();
+  if (!has_proof) {
+    Signature& own_signature = votes_[{message.kind, message.round, message.value, members_.own}];
+    std::copy_n(packed.end() - 64, 64, own_signature.begin());
   }
-  const bool names_values = message.kind == proposal && parts.text.size() > whole_proposal_bytes_max;
-  if (message.kind != certificate && !names_values) return send_all(packed);
-  std::string ids;
-  if (names_values) {
-    for (const Entry& entry : parse_entries(parts.text).value_or(std::vector<Entry>())) ids += entry.id;
-    parts.kind = proposal_of_ids;
-  }
-  parts.from = std::uint8_t(members_.own);
-  parts.text = ids;
-  std::copy_n(packed.end() - 64, 64, parts.signature.begin());
-  send_all(serialise(parts));
+  if (message.kind == precommit && message.value != nothing) records_.push_back("l" + lock_on(message));
+  records_.push_back(Writer().number('v').number(height_).number(message.round).take());
+  send_all(abridged(packed));
+  said_.push_back(std::move(packed));
+  if (said_.size() > resend_queue_max) said_.pop_front();
+  postpone_resend();
 }
+
+// Returns a certificate without its value, and a long proposal with only the ids of its values.
+std::string Council::abridged(const std::string& message) {
+  Parts parts;
+  unpack(message, parts);
+  std::string ids;
+  if (parts.kind == proposal && parts.text.size() > whole_proposal_bytes_max) {
+    for (const std::string_view id : ids_in(parts.text)) ids += id;
+    parts.kind = proposal_of_ids;
+  } else if (parts.kind != certificate) {
+    return message;
+  }
+  parts.text = ids;
+  return serialise(parts);
+}
+
+void Council::postpone_resend() { say_again_us_ = now_us_ + (resend_interval_us << resends_); }
 
 // Serialises the value that this member is now locked on, with the prevotes that justify it. After a restart the member
 // can then propose it again, even if no other member has kept it.
@@ -236,7 +246,10 @@ void Council::send_all(const std::string& message) {
   }
 }
 
-void Council::wake(Message message, std::uint64_t delay_us) { timers_.emplace(now_us_ + delay_us, message); }
+void Council::wake(Message message, std::uint64_t delay_us) {
+  if (message.kind < propose_timeout) return own_messages_.push_back(message);
+  timers_.emplace(now_us_ + delay_us, message);
+}
 
 void Council::decided(std::uint32_t value, int) { decided_ = value; }
 
@@ -262,7 +275,8 @@ bool Council::is_worth_verifying(const Parts& parts) const {
   // A certificate may be relayed, and may even have come from this member.
   if (parts.kind == certificate) return parts.height == height_;
   if (parts.from == members_.own) return false;
-  if (parts.kind == pending_values_message) return !parts.text.empty() || parts.height != height_ || !participant_;
+  if (parts.kind == pending_values_message)
+    return parts.height != height_ || !participant_ || has_new_value(parts.text);
   if (parts.height > height_) return now_us_ >= asked_us_;
   if (parts.kind == height_request) return parts.height < height_ || participant_.has_value();
   if (parts.height < height_ || parts.kind == height_notice) return false;
@@ -275,6 +289,11 @@ bool Council::is_worth_verifying(const Parts& parts) const {
   if (votes_.contains({parts.kind, parts.round, number, parts.from})) return false;
   const bool is_current = participant_ && parts.round == participant_->round();
   return !is_current || participant_->tally(Kind(parts.kind)).count(number) < quorum_of(participants());
+}
+
+bool Council::has_new_value(std::string_view text) const {
+  return std::ranges::any_of(ids_in(text),
+                             [&](std::string_view id) { return !pending_.contains(id) && !ids_.contains(id_of(id)); });
 }
 
 void Council::receive_certificate(Parts parts) {
@@ -301,11 +320,11 @@ void Council::ask_for_decision(unsigned member) {
 
 void Council::receive_signed(Parts parts) {
   // A value is only sent once, so it counts even if its sender is at another height.
-  if (parts.kind == pending_values_message && digest_of(parts.text) == parts.digest) {
+  if (parts.kind == pending_values_message && has_new_value(parts.text) && digest_of(parts.text) == parts.digest) {
     for (Entry& entry : parse_entries(parts.text).value_or(std::vector<Entry>())) {
-      if (!ids_.contains(id_of(entry))) pending_.add_other(std::move(entry));
+      if (!ids_.contains(id_of(entry.id))) pending_.add_other(std::move(entry));
     }
-    if (parts.height == height_ || !pending_.empty()) begin();
+    begin();
   }
   if (parts.height > height_) {
     ask_for_decision(parts.from);
@@ -314,8 +333,10 @@ void Council::receive_signed(Parts parts) {
     messages_.push_back(
         {parts.from, wants_decision ? certificate_of(parts.height) : pack({.kind = height_notice, .height = height_})});
   } else if (parts.kind == height_request) {
-    for (std::string& message : resends()) messages_.push_back({parts.from, std::move(message)});
-  } else if (parts.kind != pending_values_message) {
+    for (std::string& message : resends(Values::whole)) messages_.push_back({parts.from, std::move(message)});
+  } else if (parts.kind == pending_values_message) {
+    begin();
+  } else {
     begin();
     keep_up(parts.from, parts.round);
     if (parts.round > participant_->round() + rounds_ahead_max || values_.size() >= values_max) return;
@@ -392,16 +413,16 @@ void Council::keep_up(unsigned member, int round) {
   if (sorted[max_faulty] > participant_->round()) participant_->start(sorted[max_faulty]);
 }
 
-// Finishes a decided height and fires expired timers, until there's nothing left to do.
+// Finishes a decided height and counts the votes that are due, until there's nothing left to do.
 void Council::go_on() {
   for (;;) {
     if (decided_ != nothing) {
       finish(values_[decided_ - 1].text, std::move(certificate_));
     } else if (are_unverified_votes_due()) {
       verify_votes();
-    } else if (!timers_.empty() && timers_.begin()->first <= now_us_) {
-      const Message message = timers_.begin()->second;
-      timers_.erase(timers_.begin());
+    } else if (!own_messages_.empty()) {
+      const Message message = own_messages_.front();
+      own_messages_.pop_front();
       participant_->receive(message);
     } else {
       return;
@@ -412,7 +433,7 @@ void Council::go_on() {
 // Appends the decided values to the log, and advances to the next height.
 void Council::finish(std::string_view text, std::string certificate) {
   std::vector<Entry> entries = parse_entries(text).value_or(std::vector<Entry>{});
-  for (const Entry& entry : entries) ids_.insert(id_of(entry));
+  for (const Entry& entry : entries) ids_.insert(id_of(entry.id));
   pending_.remove(entries);
   const bool proposer_had_nothing = entries.empty();
   records_.push_back(record_of_decision + certificate);
@@ -425,6 +446,7 @@ void Council::finish(std::string_view text, std::string certificate) {
   values_.clear();
   votes_.clear();
   timers_.clear();
+  own_messages_.clear();
   said_.clear();
   decided_ = nothing;
   voted_round_ = locked_round_ = -1;
@@ -459,10 +481,13 @@ void Council::ring(std::uint64_t now_us) {
   now_us_ = now_us;
   if (participant_ && now_us >= say_again_us_) {
     resends_ = std::min(resends_ + 1, resend_doublings_max);
-    say_again_us_ = now_us + (resend_interval_us << resends_);
-    for (const std::string& message : resends()) send_all(message);
+    postpone_resend();
+    for (const std::string& message : resends(Values::named)) send_all(message);
   }
-  go_on();
+  while (!timers_.empty() && timers_.begin()->first <= now_us_) {
+    participant_->receive(timers_.extract(timers_.begin()).mapped());
+    go_on();
+  }
 }
 
 std::uint64_t Council::due_us() const {

@@ -56,7 +56,7 @@ class Council final : swarm::consensus::Table {
   std::string want(std::string value, std::uint64_t now_us);
   // Handles a message, which may come from an untrusted source.
   void receive(std::string_view message, std::uint64_t now_us);
-  // Fires expired timers. Call it when the time reaches due_us().
+  // Fires expired timers. Call it when the time reaches due_us(), but first handle the messages that are waiting.
   void ring(std::uint64_t now_us);
   std::uint64_t due_us() const;
 
@@ -121,7 +121,11 @@ class Council final : swarm::consensus::Table {
   void verify_votes();
   void ask_for_decision(unsigned member);
   std::string pending_message(const std::string& text) const;
-  std::vector<std::string> resends() const;
+  enum class Values { whole, named };
+  std::vector<std::string> resends(Values values) const;
+  static std::string abridged(const std::string& message);
+  void postpone_resend();
+  bool has_new_value(std::string_view text) const;
   void begin();
   void go_on();
   void finish(std::string_view text, std::string certificate);
@@ -149,7 +153,8 @@ class Council final : swarm::consensus::Table {
   std::uint32_t decided_ = 0;
   std::string certificate_;  // for decided_
   std::multimap<std::uint64_t, Message> timers_;
-  std::deque<std::string> said_;  // sent at this height; resent if there's no progress
+  std::deque<Message> own_messages_;  // The participant hears what it says, too.
+  std::deque<std::string> said_;      // sent at this height; resent if there's no progress
   std::uint64_t say_again_us_ = 0, asked_us_ = 0;
   int resends_ = 0, requests_ = 0;  // at this height; each doubles the pause before the next
   // Votes have no effect until they may make a quorum, so they wait for that, and are then verified in one batch.

@@ -19,6 +19,9 @@ namespace {
 // The first byte of a message gives its type.
 constexpr char protocol_tag = 'm', propose_tag = 'p', read_tag = 'r', start_tag = 'b';
 
+// A flood of messages can only delay a timer by this many.
+constexpr std::size_t messages_before_timer_max = 1024;
+
 std::uint64_t now_us() { return now_ns() / 1000; }
 
 }  // namespace
@@ -82,7 +85,7 @@ Agent Group::take_part(Context& self, std::shared_ptr<Member> member) {
   Council& council = member->council;
   std::map<std::string, Message, std::less<>> proposers;  // keyed by the value's id
   std::multimap<std::uint64_t, Message> readers;          // keyed by log index
-  std::size_t delivered = 0;
+  std::size_t delivered = 0, messages_since_due = 0;
   bool has_started = false;
   for (;;) {
     // Votes and decisions are stored before any message that depends on them is sent.
@@ -133,7 +136,12 @@ Agent Group::take_part(Context& self, std::shared_ptr<Member> member) {
         readers.emplace(index, std::move(message));
       }
     }
-    if (now_us() >= council.due_us()) council.ring(now_us());
+    // A member that is only busy mustn't give up on a proposal that waits in its mailbox.
+    messages_since_due = now_us() >= council.due_us() ? messages_since_due + 1 : 0;
+    if (messages_since_due > (message ? messages_before_timer_max : 0)) {
+      council.ring(now_us());
+      messages_since_due = 0;
+    }
   }
 }
 

@@ -37,6 +37,18 @@ std::optional<std::vector<Entry>> parse_entries(std::string_view text) {
   return entries;
 }
 
+std::vector<std::string_view> ids_in(std::string_view text) {
+  Reader reader(text);
+  std::vector<std::string_view> ids;
+  for (auto remaining = reader.number<std::uint32_t>(); remaining > 0; --remaining) {
+    const std::string_view id = reader.text();
+    reader.text();
+    if (reader.is_short() || id.size() != id_bytes) break;
+    ids.push_back(id);
+  }
+  return ids;
+}
+
 const Entry& PendingValues::append(Entry entry, bool is_own) {
   (is_own ? own_bytes_ : other_bytes_) += serialised_size(entry);
   const Entry& appended = queue_.emplace_back(std::move(entry), is_own).entry;

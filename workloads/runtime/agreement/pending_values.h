@@ -23,6 +23,8 @@ struct Entry {
 
 // Parses the values and ids of a proposal. Returns nullopt if the input is malformed.
 std::optional<std::vector<Entry>> parse_entries(std::string_view text);
+// Returns only the ids, up to the first fault. They point into the text.
+std::vector<std::string_view> ids_in(std::string_view text);
 
 class PendingValues {
  public:
@@ -36,6 +38,7 @@ class PendingValues {
   // Ignores a value that's already pending, or for which there's no room. Its member can still propose it.
   void add_other(Entry entry);
   void remove(const std::vector<Entry>& decided);
+  bool contains(std::string_view id) const { return by_id_.contains(id); }
   bool empty() const { return queue_.empty(); }
 
   // Returns the text of the oldest values that fit into one decision.
