@@ -19,6 +19,7 @@ class Tokens {
   static constexpr AccountId treasury = 0;
   Ledger& ledger() { return ledger_; }
   const Ledger& ledger() const { return ledger_; }
+  const FeeTable& fees() const { return fees_; }
 
   // Moves the amount, and the fee from the sender to the treasury. Refused, and then nothing happens, for the reasons
   // of the ledger, where the sender has not both, or where the treasury is one of the two.

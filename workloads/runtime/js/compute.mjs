@@ -82,7 +82,10 @@ export class Compute {
     assertOneOf(maps, how, "map");
     assertOperand(x, "map");
     const exports = this.#exports, kernel = how === "relu" ? exports.neural_relu : how === "tanh" ? exports.neural_tanh : exports.neural_sigmoid;
-    return this.#produce([x], x.length, out, (_, at, to) => kernel(at[0], to, x.length));
+    if (out !== x || !(x instanceof WasmArray)) return this.#produce([x], x.length, out, (_, at, to) => kernel(at[0], to, x.length));
+    const address = x.addressIn(this.#memory, "an input");  // These kernels can work in place.
+    kernel(address, address, x.length);
+    return x;
   }
 
   // max passes over NaN; of none it is -Infinity.

@@ -12,13 +12,19 @@ export const digestBytes = 32;
 
 export class Sha256 {
   #exports;
+  #hashOne;
 
-  constructor(module) { this.#exports = instantiate(module); }
+  // The module is slow for a single message, which fills only one of its lanes. `hashOne` can take those over.
+  constructor(module, hashOne = (message) => this.#hash(message, message.length, 1)) {
+    this.#exports = instantiate(module);
+    this.#hashOne = hashOne;
+  }
 
   // Of one message of any length.
   digest(message) {
     assertBytes(message, "message");
-    return this.#hash(message, message.length, 1);
+    void this.#exports.memory;
+    return this.#hashOne(message);
   }
 
   digests(messages, bytes) {

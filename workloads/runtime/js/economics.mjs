@@ -35,9 +35,12 @@ export class Tokens {
   #exports;
   #tokens;
 
-  constructor(module) {
+  // `balances` are those of an earlier ledger, starting with its treasury.
+  constructor(module, balances = []) {
     this.#exports = instantiate(module);
     this.#tokens = this.#exports.economics_new();
+    if (balances.length > 0) this.#exports.economics_clear(this.#tokens);
+    for (const balance of balances) this.open(balance);
   }
 
   open(balance) {
@@ -56,6 +59,12 @@ export class Tokens {
     const [kind, rank] = [place(operations, operation, "operation"), place(priorities, priority, "priority")];
     return refusals[this.#exports.economics_perform(this.#tokens, accountOf(from), accountOf(to), amountOf(amount), kind, rank)];
   }
+
+  fee({amount, operation = "transfer", priority = "normal"}) {
+    return this.#exports.economics_fee(this.#tokens, amountOf(amount), place(operations, operation, "operation"), place(priorities, priority, "priority"));
+  }
+
+  accounts() { return this.#exports.economics_accounts(this.#tokens) >>> 0; }
 
   // Up to 2^64 - 1, which a module returns as a signed number.
   supply() { return BigInt.asUintN(64, this.#exports.economics_supply(this.#tokens)); }

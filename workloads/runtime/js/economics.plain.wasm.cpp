@@ -24,6 +24,12 @@ EMSCRIPTEN_KEEPALIVE int economics_perform(Tokens* tokens, AccountId from, Accou
                                            int priority) {
   return int(tokens->perform({{from, to, amount}, Operation(operation), Priority(priority)}));
 }
+EMSCRIPTEN_KEEPALIVE Amount economics_fee(const Tokens* tokens, Amount amount, int operation, int priority) {
+  return tokens->fees().fee(Operation(operation), Priority(priority), amount);
+}
+EMSCRIPTEN_KEEPALIVE std::size_t economics_accounts(const Tokens* tokens) { return tokens->ledger().accounts(); }
+// Removes all accounts, so the next one that is opened becomes the treasury.
+EMSCRIPTEN_KEEPALIVE void economics_clear(Tokens* tokens) { tokens->ledger() = Ledger(); }
 EMSCRIPTEN_KEEPALIVE Amount economics_supply(const Tokens* tokens) { return tokens->ledger().supply(); }
 EMSCRIPTEN_KEEPALIVE Amount economics_audit(const Tokens* tokens) { return tokens->ledger().audit(); }
 

@@ -3,6 +3,7 @@ import {existsSync} from "node:fs";
 import {test} from "node:test";
 
 import {Tokens} from "./economics.mjs";
+import {createLedger, loadLedger} from "./ledger.mjs";
 import {load} from "./loader.mjs";
 
 const built = new URL("../../../build/wasm/", import.meta.url);
@@ -66,4 +67,22 @@ test("a ledger that was closed says so", {skip}, () => {
   for (const call of [() => tokens.balance(a), () => tokens.open(1n), () => tokens.audit(), () => tokens.close()]) {
     assert.throws(call, {name: "Error", message: "this ledger is closed"});
   }
+});
+
+test("a saved ledger keeps its accounts and its treasury", {skip}, async () => {
+  const modules = [load(built, "economics").module], first = await createLedger(modules);
+  const [a, b] = [first.open(2n ** 63n - 1n), first.open(2n ** 62n)], transfer = {from: a, to: b, amount: 123456n, priority: "high"};
+  first.perform(transfer);
+  const saved = first.save(), second = await loadLedger(modules, Buffer.concat([Buffer.alloc(3), saved]).subarray(3));
+  assert.equal(second.balance(0), first.fee(transfer));
+  for (const one of [first, second]) assert.deepEqual([one.open(5n), one.perform(transfer)], [3, "none"]);
+  assert.deepEqual(second.save(), first.save());
+  for (let length = 0; length < saved.length; ++length) await assert.rejects(loadLedger(modules, saved.subarray(0, length)), RangeError);
+  for (let at = 0; at < saved.length; ++at) await assert.rejects(loadLedger(modules, saved.with(at, saved[at] ^ 1)), RangeError);
+});
+
+test("the first format of a saved ledger opens", {skip}, async () => {
+  const saved = Buffer.from("73776c6564676572" + ["02", "09", "02", "07"].map((number) => number.padEnd(16, "0")).join(""), "hex");
+  const loaded = await loadLedger([load(built, "economics").module], saved);
+  assert.deepEqual([loaded.balance(0), loaded.balance(1)], [2n, 7n]);
 });

@@ -15,6 +15,7 @@ import {modules} from "./modules.mjs";
  * @property {() => void} allowRelaxed
  * @property {() => Promise<{MatmulTeam: import("./parallel_product.mjs").TeamClass, defaultThreads: () => number}> | null} matmulTeam
  * @property {(path: string) => Promise<unknown>} [openSteps]
+ * @property {(message: Uint8Array) => Uint8Array} [sha256] with the processor's own instructions
  * @property {() => number} cores
  * @property {() => URL | string} base
  * @property {() => string} threads returns why threads can't share memory, or ""
@@ -101,7 +102,8 @@ export function entry(platform) {
     loadNetwork: factory(() => import("./network.mjs"), "loadNetwork", "mlp"),
     createArrays: platformFactory(() => import("./array_operations.mjs"), "createArrays", "neural", "daa"),
     createLedger: factory(() => import("./ledger.mjs"), "createLedger", "economics"),
-    createHashes: factory(() => import("./hashes.mjs"), "createHashes", "crypto"),
+    loadLedger: factory(() => import("./ledger.mjs"), "loadLedger", "economics"),
+    createHashes: platformFactory(() => import("./hashes.mjs"), "createHashes", "crypto"),
     createSwarm: factory(() => import("./swarm.mjs"), "createSwarm", "coordination"),
     createAgents: platformFactory(() => import("./agents.mjs"), "createAgents"),
     createMultiplier: platformFactory(() => import("./multiplier.mjs"), "createMultiplier", "neural"),

@@ -8,5 +8,5 @@ class Hashes extends closing(Sha256) {
   sha256(message) { return this.digest(message); }
 }
 
-/** @param {WebAssembly.Module[]} modules */
-export const createHashes = async ([crypto]) => new Hashes(await instanceOf(crypto));
+/** @param {WebAssembly.Module[]} modules @param {import("./entry.mjs").Platform} platform */
+export const createHashes = async ([crypto], platform) => new Hashes(await instanceOf(crypto), platform.sha256);

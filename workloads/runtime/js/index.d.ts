@@ -114,6 +114,12 @@ export interface Ledger extends Disposable {
   balance(account: number): bigint;
   /** Pays the amount and its fee, or neither. Returns "none", or why it was refused. */
   perform(transfer: Transfer): "none" | "unknown_account" | "self_transfer" | "overdraft" | "overflow";
+  /** Returns what the sender pays on top of the amount. */
+  fee(transfer: Omit<Transfer, "from" | "to">): bigint;
+  /** Returns the number of accounts, including the treasury. */
+  accounts(): number;
+  /** Returns all balances, for loadLedger(). */
+  save(): Uint8Array;
   supply(): bigint;
   /** Adds up the current balances of all accounts. */
   audit(): bigint;
@@ -329,6 +335,8 @@ export function loadNetwork(bytes: ArrayBuffer | ArrayBufferView, options?: {bat
 /** `threads` limits multiply() under Node. Default: the number of cores, at most 8, and 1 inside a worker. */
 export function createArrays(plan?: {threads?: number}): Promise<Arrays>;
 export function createLedger(): Promise<Ledger>;
+/** Loads a ledger from the bytes that save() returned. Its accounts keep their numbers. */
+export function loadLedger(bytes: ArrayBuffer | ArrayBufferView): Promise<Ledger>;
 export function createHashes(): Promise<Hashes>;
 export function createSwarm(plan?: {seats?: number; warm?: number; seed?: number}): Promise<Swarm>;
 /** For stricter types, name the script: `createAgents<typeof import("./kinds.mjs")>({script})`. */

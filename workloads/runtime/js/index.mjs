@@ -60,7 +60,8 @@ function startWorker(createWorker, {onMessage, onUnreadable, onExit}) {
   return {post: (message, transfer = []) => worker.postMessage(message, transfer), stop: () => worker.terminate(), kill: (error) => halt(error, false)};
 }
 
-export const {createNetwork, loadNetwork, createArrays, createLedger, createHashes, createSwarm, createAgents, createMultiplier, preload, configure, support} = entry({
+export const {createNetwork, loadNetwork, createArrays, createLedger, loadLedger, createHashes, createSwarm, createAgents, createMultiplier,
+  preload, configure, support} = entry({
   compile, startWorker, allowRelaxed() {}, timers: browserTimers, measuresMemory: false,
   matmulTeam: () => null,  // A page's main thread isn't allowed to block on other threads.
   cores: () => navigator.hardwareConcurrency || 1,

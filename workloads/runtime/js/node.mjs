@@ -61,10 +61,12 @@ function startWorker(createWorker, {onMessage, onUnreadable, onExit}) {
   };
 }
 
-export const {createNetwork, loadNetwork, createArrays, createLedger, createHashes, createSwarm, createAgents, createMultiplier, preload, configure, support} = entry({
+export const {createNetwork, loadNetwork, createArrays, createLedger, loadLedger, createHashes, createSwarm, createAgents, createMultiplier,
+  preload, configure, support} = entry({
   compile, startWorker, allowRelaxed, timers: nodeTimers, measuresMemory: true,
   matmulTeam: () => import("./matmul_team.mjs"),
   openSteps: async (path) => (await import("./node_models.mjs")).openSteps(path),
+  sha256: (message) => new Uint8Array(process.getBuiltinModule("node:crypto").hash("sha256", message, "buffer")),
   cores: () => (availableParallelism ? availableParallelism() : cpus().length),
   base: () => pathToFileURL(`${process.cwd()}/`),
   threads: () => "",
