@@ -110,7 +110,17 @@ unsigned mix(unsigned rounds) {
   return sum;
 }
 """
-MAIN = "unsigned mix(unsigned), idle(unsigned);\nint main(int count, char** words) { return mix(20000000 * count) + idle(count) == 1; }\n"
+# With several imports, the copy of the module gets other minified names for them.
+MAIN = """#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+unsigned mix(unsigned), idle(unsigned);
+int main(int count, char** words) {
+  const time_t now = time(0);
+  fclose(fopen("/tmp/scratch", "w"));
+  return !getenv("HOME") + !localtime(&now) + !malloc(count) + mix(20000000 * count) + idle(count) == 1;
+}
+"""
 
 
 @pytest.mark.extended

@@ -18,8 +18,8 @@ namespace {
 namespace fs = std::filesystem;
 
 // CMake and emmake call Emscripten by its whole path, which bypasses a script in PATH. But each of its programs starts
-// the Python that EMSDK_PYTHON names. A record has the ending of the output, and then the words of the command. Each
-// ends with NUL.
+// the Python that EMSDK_PYTHON names. A record has the output's name, the hash of its script, and the words of the
+// command. Each ends with NUL.
 constexpr const char* python_script = R"(#!/bin/sh
 python=${SWARMPERF_EMSDK_PYTHON:-python3}
 case " $* " in
@@ -33,9 +33,10 @@ for argument; do
   previous=$argument
 done
 [ -f "${output%.*}.wasm" ] || exit 0
-sum=$(sha256sum < "${output%.*}.wasm")
+case $output in *.mjs) script=$output ;; *) script=${output%.*}.js ;; esac
+sum=$(sha256sum < "${output%.*}.wasm") script_sum=$(cat "$script" 2> /dev/null | sha256sum)
 {
-  printf '%s\0' "${output##*.}" env -C "$PWD"
+  printf '%s\0' "${output##*/}" "${script_sum%% *}" env -C "$PWD"
   env -0 | grep -z -E '^EM(CC)?_'
   printf '%s\0' "$python" "$@"
 } > "${0%/*}/commands/${sum%% *}"
@@ -87,18 +88,27 @@ bool has_recorded_link(const fs::path& module) { return fs::exists(module.string
 
 void link_with_names(const fs::path& module, const fs::path& folder, double limit_s) {
   const std::string record = whole_file(module.string() + link_ending).value_or("");
-  if (record.empty()) return;
-  const fs::path named = folder / (sha256_of(module) + ".wasm");
-  if (fs::exists(named)) return;
-  auto words = std::string_view(record).substr(0, record.size() - 1) | std::views::split('\0') |
-               std::ranges::to<std::vector<std::string>>();
-  // The ending decides whether the module stands alone, and the last -o counts.
+  const auto words = record | std::views::split('\0') | std::ranges::to<std::vector<std::string>>();
+  constexpr std::size_t command_start = 2;
+  if (words.size() <= command_start) return;
+  const std::string &output = words[0], &script_hash = words[1], name = sha256_of(module) + ".wasm";
+  if (fs::exists(folder / name) || fs::exists(folder / script_hash / name)) return;
+
   const TemporaryFolder outputs;
-  const std::string ending = words[0];
+  const fs::path linked = fs::path(outputs.path) / output;
   std::string line;
-  for (const std::string& word : words | std::views::drop(1)) line += quoted(word) + " ";
-  line += std::string(naming_options) + " -o " + quoted(outputs.path + "/named." + ending);
-  if (shell(line, "", {}, limit_s).exit == 0) fs::copy_file(outputs.path + "/named.wasm", named);
+  for (std::size_t i = command_start; i + 1 < words.size(); ++i) line += quoted(words[i]) + " ";
+  line += std::string(naming_options) + " -o " + quoted(linked.string());  // The last -o counts.
+  if (shell(line, "", {}, limit_s).exit != 0) return;
+
+  const fs::path script = fs::path(linked).replace_extension(linked.extension() == ".mjs" ? ".mjs" : ".js");
+  const bool needs_own_script = fs::exists(script) && sha256_of(script) != script_hash;
+  const fs::path destination = needs_own_script ? folder / script_hash : folder;
+  if (needs_own_script) {
+    fs::create_directories(destination);
+    fs::copy_file(script, destination / "script", fs::copy_options::overwrite_existing);
+  }
+  fs::copy_file(fs::path(linked).replace_extension(".wasm"), destination / name);
 }
 
 }  // namespace harness

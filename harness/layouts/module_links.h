@@ -27,8 +27,10 @@ class ModuleLinks {
 
 bool has_recorded_link(const std::filesystem::path& module);
 
-// Makes FOLDER/HASH.wasm, which is `module` with its names. HASH is the SHA-256 of `module`. Does nothing if that file
-// exists, or if the link wasn't recorded, fails, or takes too long.
+// Makes FOLDER/MODULE.wasm, which is `module` with its names. MODULE and SCRIPT stand for the SHA-256 of the original
+// files. Minified imports may get other names, so that the copy only fits its own script. Those two are then
+// FOLDER/SCRIPT/MODULE.wasm and FOLDER/SCRIPT/script. Does nothing if the link wasn't recorded, fails, or takes too
+// long.
 void link_with_names(const std::filesystem::path& module, const std::filesystem::path& folder, double limit_s);
 
 }  // namespace harness

@@ -41,11 +41,15 @@ std::set<std::filesystem::path> modules_without_names(const Version& version, co
 }  // namespace
 
 void NamedModules::link_for(const Task& task, const VersionPair& sides, double limit_s) {
-  std::set<std::filesystem::path> modules = modules_without_names(sides.base, task.base_arm, task.base);
-  modules.merge(modules_without_names(sides.head, task.head_arm, task.head));
-  for (const std::filesystem::path& module : modules) {
-    if (!folder_) folder_ = std::make_unique<TemporaryFolder>();
-    link_with_names(module, folder_->path, limit_s / double(modules.size()));
+  // A task with only one version has it as its base.
+  const std::array modules = {
+      modules_without_names(task.head_arm != nullptr ? sides.base : sides.head, task.base_arm, task.base),
+      modules_without_names(sides.head, task.head_arm, task.head)};
+  for (const bool is_head : {false, true}) {
+    for (const std::filesystem::path& module : modules[is_head]) {
+      if (!folders_[is_head]) folders_[is_head] = std::make_unique<TemporaryFolder>();
+      link_with_names(module, folder(is_head), limit_s / double(modules[0].size() + modules[1].size()));
+    }
   }
 }
 

@@ -1,6 +1,7 @@
 // Gives the profiler copies of a benchmark's WebAssembly modules that have the names of their functions.
 #pragma once
 
+#include <array>
 #include <memory>
 #include <string>
 
@@ -15,11 +16,11 @@ class NamedModules {
   // Links the copies for the task's modules that have no names. It gives up on a link after `limit_s`.
   void link_for(const Task& task, const VersionPair& sides, double limit_s);
 
-  // Returns the folder with the copies, or "" if there are none (hooks/named_modules.mjs).
-  std::string folder() const { return folder_ ? folder_->path : ""; }
+  // Returns the folder with one version's copies, or "" if there are none (hooks/named_modules.mjs).
+  std::string folder(bool is_head) const { return folders_[is_head] ? folders_[is_head]->path : ""; }
 
  private:
-  std::unique_ptr<TemporaryFolder> folder_;
+  std::array<std::unique_ptr<TemporaryFolder>, 2> folders_;  // base, head
 };
 
 // A large program takes minutes to link.

@@ -67,9 +67,9 @@ Profiler::Profiler(Task task, SamplingMethod method, double run_s, ComparedSourc
   if (task_.head_arm != nullptr) task_.head_arm = &arms_[1];
 }
 
-std::unique_ptr<StackSampler> Profiler::make_sampler() {
+std::unique_ptr<StackSampler> Profiler::make_sampler(bool is_head) {
   std::unique_ptr<StackSampler> sampler = sampler_for_suite();
-  sampler->named_modules = sources_.named_modules.folder();
+  sampler->named_modules = sources_.named_modules.folder(is_head);
   return sampler;
 }
 
@@ -93,7 +93,7 @@ void Profiler::limit_launches(double limit_s) {
 
 std::vector<ProfiledLaunch> Profiler::take_round(std::optional<double> limit_s) {
   if (limit_s) limit_launches(*limit_s);
-  const std::array samplers = {make_sampler(), make_sampler()};
+  const std::array samplers = {make_sampler(false), make_sampler(true)};
   const std::vector<Launch> launches =
       launcher_.watched(task_, rounds_, random_, {samplers[0].get(), samplers[1].get()});
   const std::size_t head = launches.size() - 1;
@@ -134,7 +134,7 @@ void Profiler::sample_beginning(double limit_s) {
   alone.base = alone.head;
   alone.base_arm = &head;
   alone.head_arm = nullptr;
-  const std::unique_ptr<StackSampler> sampler = make_sampler();
+  const std::unique_ptr<StackSampler> sampler = make_sampler(true);
   add_samples(*sampler, launcher_.watched(alone, 0, random_, {sampler.get(), nullptr}).at(0), head.suite.limit_s, true);
 }
 

@@ -40,7 +40,7 @@ class Profiler {
   void sample_beginning(double limit_s);
 
  private:
-  std::unique_ptr<StackSampler> make_sampler();
+  std::unique_ptr<StackSampler> make_sampler(bool is_head);
   std::unique_ptr<StackSampler> sampler_for_suite();
   void limit_launches(double limit_s);
   StackProfile add_samples(StackSampler& sampler, const Launch& launch, double timed_s, bool is_head);

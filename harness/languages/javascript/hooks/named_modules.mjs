@@ -1,15 +1,24 @@
-// Makes a profiled program compile the copy of a WebAssembly module that has its functions' names (harness/profile/named_modules.h).
+// Makes a profiled program load the copy of a WebAssembly module that has its functions' names (harness/layouts/module_links.h).
 import {existsSync, readFileSync} from "node:fs";
-import {createRequire} from "node:module";
+import nodeModule from "node:module";
 import {join} from "node:path";
 
 export function useNamedModules(folder) {
-  const {createHash} = createRequire(import.meta.url)("node:crypto");  // Measured runs needn't load it.
+  const {createHash} = nodeModule.createRequire(import.meta.url)("node:crypto");  // Measured runs needn't load it.
+  const hashOf = (source) => createHash("sha256").update(source instanceof ArrayBuffer ? new Uint8Array(source) : source).digest("hex");
+  const usableFolders = [folder];
+  nodeModule.registerHooks?.({
+    load(url, context, nextLoad) {
+      const loaded = nextLoad(url, context), ofScript = loaded.source ? join(folder, hashOf(loaded.source)) : undefined;
+      if (ofScript === undefined || !existsSync(ofScript)) return loaded;
+      usableFolders.push(ofScript);
+      return {...loaded, source: readFileSync(join(ofScript, "script"), "utf8")};
+    },
+  });
   const withNames = (source) => {
     if (!ArrayBuffer.isView(source) && !(source instanceof ArrayBuffer)) return source;  // It's compiled already.
-    const hash = createHash("sha256").update(ArrayBuffer.isView(source) ? source : new Uint8Array(source)).digest("hex");
-    const copy = join(folder, hash + ".wasm");
-    return existsSync(copy) ? readFileSync(copy) : source;
+    const name = hashOf(source) + ".wasm", copy = usableFolders.map((one) => join(one, name)).find(existsSync);
+    return copy === undefined ? source : readFileSync(copy);
   };
   const handler = {
     apply: (compile, self, [source, ...rest]) => Reflect.apply(compile, self, [withNames(source), ...rest]),
