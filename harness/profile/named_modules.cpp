@@ -41,10 +41,8 @@ std::set<std::filesystem::path> modules_without_names(const Version& version, co
 }  // namespace
 
 void NamedModules::link_for(const Task& task, const VersionPair& sides, double limit_s) {
-  // A task with only one version has it as its base.
-  const std::array modules = {
-      modules_without_names(task.head_arm != nullptr ? sides.base : sides.head, task.base_arm, task.base),
-      modules_without_names(sides.head, task.head_arm, task.head)};
+  const std::array modules = {modules_without_names(sides.base, task.base_arm, task.base),
+                              modules_without_names(sides.head, task.head_arm, task.head)};
   for (const bool is_head : {false, true}) {
     for (const std::filesystem::path& module : modules[is_head]) {
       if (!folders_[is_head]) folders_[is_head] = std::make_unique<TemporaryFolder>();
