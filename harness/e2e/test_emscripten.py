@@ -7,6 +7,7 @@ import subprocess
 
 import pytest
 from conftest import BENCH_CPP, ROOT, WORK_H
+from test_history_answers import page_facts
 from test_init import add, config_of
 
 needs_emscripten = [pytest.mark.extended, pytest.mark.skipif(not shutil.which("emcc"), reason="not installed: emscripten")]
@@ -210,3 +211,15 @@ def test_go_runs_as_webassembly(theirs):
                  "bench.toml": 'schema = 1\n[[suite]]\nname = "wasm"\nkind = "go"\ncommand = "env GOOS=js GOARCH=wasm go test ."\n'})
     listed = theirs.call("list")  # Go's listing runs each benchmark.
     assert listed.code == 0 and "BenchmarkTotal" in listed.out, listed.out + listed.err
+
+
+def test_the_report_compares_node_with_the_native_build(theirs):
+    """The native stand-in has the processor's clock, and the one for Node the wall clock."""
+    add_program(theirs)
+    native = PROGRAM.replace('if (has("--benchmark_out=")) process.exit(1);', 'const out = process.argv.find((one) => one.startsWith("--benchmark_out="));')
+    native = native.replace('console.log("hello\\n" + ', 'require("fs").writeFileSync(out.split("=")[1], ').replace("500", "250")
+    settings = (theirs.folder / "bench.toml").read_text() + '[[suite]]\nname = "native"\ncommand = "node native.cjs"\n'
+    add(theirs, {"native.cjs": native, "bench.toml": settings})
+    ran = theirs.call("run")
+    assert ran.code == 0, ran.out + ran.err
+    assert [(platform, ratio) for platform, _, ratio in page_facts(theirs)["platforms"][0]["values"]] == [("native", 1), ("node", 2)]

@@ -91,12 +91,13 @@ void add_peers(const ReportData& report, json& page) {
 }
 
 void add_platforms(const ReportData& report, json& page) {
-  std::map<std::tuple<std::string, std::string, std::int64_t>, std::map<std::string, SeriesSummary>> cases;
+  // The clocks may differ: under Node, Google Benchmark only has the wall clock.
+  std::map<std::pair<std::string, std::int64_t>, std::map<std::string, SeriesSummary>> cases;
   for (SeriesSummary& s : run_time_summaries(report)) {
     if (s.series.impl != own_impl) continue;
     // A program would use the faster of native/scalar and native/avx2.
     const std::string platform = platform_family(s.series.lane);
-    auto& by_platform = cases[{s.series.benchmark, s.series.clock, s.series.version}];
+    auto& by_platform = cases[{s.series.benchmark, s.series.version}];
     const auto fastest = by_platform.find(platform);
     if (fastest == by_platform.end() || s.median < fastest->second.median)
       by_platform.insert_or_assign(platform, std::move(s));

@@ -14,6 +14,7 @@
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/pairing/real_time_fallback.h"
 #include "harness/pairing/server_turns.h"
+#include "harness/process/protocol/emscripten.h"
 #include "harness/process/starting/step_log.h"
 #include "harness/text/text.h"
 #include "harness/versions/benchmark_selection.h"
@@ -88,7 +89,7 @@ PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double
     if (!task.judged_metric.empty() && sample_of_metric(calibration, task.judged_metric) == nullptr)
       return results.uncalibrated.push_back(
           unmeasured(task, {VerdictKind::skipped, "it has no metric " + task.judged_metric}));
-    if (task.prepared_s > notable_preparation_s) {
+    if (own_preparation_s(task.prepared_s, task.base_arm->suite, task.base_arm->listing) > notable_preparation_s) {
       const auto& notice = task.iterations == 0 ? notices::prepares_each_time : notices::prepares_for_long;
       const double launch_s = pair_s(task, calibration) * double(cores_of(task)) / 2;
       results.diagnostics.add(notice(task.base.name, duration_text(launch_s), with_unit(task.measured_s, "s")));

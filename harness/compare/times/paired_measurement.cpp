@@ -34,6 +34,7 @@
 #include "harness/pairing/overlap.h"
 #include "harness/pairing/server_turns.h"
 #include "harness/process/machine/background_load.h"
+#include "harness/process/protocol/emscripten.h"
 #include "harness/process/protocol/runtime_traits.h"
 #include "harness/process/starting/step_log.h"
 #include "harness/profile/cause_search.h"
@@ -78,7 +79,9 @@ std::string plan_text(PairedResults& results, double estimate_s, const TimeForPa
     const PairedTask& measured = state->measured;
     const double pairs = double(first_look_of(measured.task));
     total_s += pairs * measured.pair_s;
-    preparing_s += pairs * 2 * measured.task.prepared_s / double(measured.cores);
+    const Arm& arm = *measured.task.base_arm;
+    preparing_s +=
+        pairs * 2 * own_preparation_s(measured.task.prepared_s, arm.suite, arm.listing) / double(measured.cores);
   }
   return fmt::format("Measuring {}{} about {}{}{}", number_of(count_measured_benchmarks(results.states), "benchmark"),
                      estimate_s > time.longest_s ? " needs" : ",", duration_text(std::max(1.0, estimate_s)),

@@ -2,6 +2,7 @@
 // print their results instead. Their CPU time is the wall clock.
 #pragma once
 
+#include <algorithm>
 #include <string>
 
 #include "harness/process/suite.h"
@@ -17,6 +18,12 @@ bool contains_google_benchmark(const std::string& module);
 
 inline bool runs_with_emscripten(const SuiteSpec& suite, const Listing& listing) {
   return suite.kind == SuiteKind::benchmark && !listing.declared && listing.lane == emscripten_platform;
+}
+
+// Returns how long the benchmark itself prepares data, if its process spends `untimed_s` before it measures. Under
+// Node, Google Benchmark first takes a second to estimate the processor's frequency, which no author can mend.
+inline double own_preparation_s(double untimed_s, const SuiteSpec& suite, const Listing& listing) {
+  return runs_with_emscripten(suite, listing) ? std::max(0.0, untimed_s - 1) : untimed_s;
 }
 
 // Returns Google Benchmark's JSON, without the lines that the benchmarks have printed in between.
