@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "harness/layouts/compiler_wrappers.h"
+#include "harness/process/process.h"
 #include "harness/process/starting/shell.h"
 #include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"
@@ -58,6 +59,15 @@ std::string sha256_of(const fs::path& file) {
 ModuleLinks::ModuleLinks(fs::path source) : source_(std::move(source)), folder_(source_.string() + ".links/modules") {
   write_script(folder_ / "python", python_script);
   fs::create_directories(folder_ / "commands");
+  // In conda's package, the programs in PATH are links to the Python files, which ignore EMSDK_PYTHON.
+  fs::remove_all(folder_ / "bin");
+  for (const char* name : {"emcc", "em++"}) {
+    std::error_code is_missing;
+    const fs::path program = fs::canonical(found_in_path(name), is_missing);
+    if (program.extension() != ".py") continue;
+    write_script(folder_ / "bin" / name, "#!/bin/sh\nexec " + quoted((folder_ / "python").string()) + " " +
+                                             quoted(program.string()) + " \"$@\"\n");
+  }
 }
 
 void ModuleLinks::add_to(std::map<std::string, std::string>& variables) const {
@@ -66,6 +76,9 @@ void ModuleLinks::add_to(std::map<std::string, std::string>& variables) const {
   const bool is_our_script = std::getenv("SWARMPERF_EMSDK_PYTHON") != nullptr;
   if (!is_our_script) variables["SWARMPERF_EMSDK_PYTHON"] = users_python != nullptr ? users_python : "python3";
   variables["EMSDK_PYTHON"] = folder_ / "python";
+  const char* const users_path = std::getenv("PATH");
+  if (users_path == nullptr || !fs::exists(folder_ / "bin")) return;
+  variables.try_emplace("PATH", users_path).first->second.insert(0, (folder_ / "bin").string() + ":");
 }
 
 void ModuleLinks::keep(const std::vector<std::string>& modules, const fs::path& copy, const std::string& final) const {

@@ -320,7 +320,10 @@ void Council::ask_for_decision(unsigned member) {
 
 void Council::receive_signed(Parts parts) {
   // A value is only sent once, so it counts even if its sender is at another height.
-  if (parts.kind == pending_values_message && has_new_value(parts.text) && digest_of(parts.text) == parts.digest) {
+  const bool has_values = parts.kind == pending_values_message && has_new_value(parts.text);
+  const bool starts_height = parts.kind == pending_values_message && !participant_;
+  if ((has_values || starts_height) && digest_of(parts.text) != parts.digest) return;
+  if (has_values) {
     for (Entry& entry : parse_entries(parts.text).value_or(std::vector<Entry>())) {
       if (!ids_.contains(id_of(entry.id))) pending_.add_other(std::move(entry));
     }
