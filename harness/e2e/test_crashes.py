@@ -44,7 +44,9 @@ SHOP_H = "#include <cstdlib>\nstatic int loaded = [] {\n  LOADING\n  return 1;\n
 
 
 def google_benchmark() -> Suite:
-    files = {"work.h": SHOP_H + "inline int second(int n) { return n; }\n", "bench.cpp": BENCH_CPP}
+    # An empty loop would take twice as long on some processors, if the crash's code moves it.
+    second = "inline unsigned second(unsigned n) { for (int i = 0; i < 500; ++i) { n = n * n + 1; asm volatile(\"\" : \"+r\"(n)); } return n; }\n"
+    files = {"work.h": SHOP_H + second, "bench.cpp": BENCH_CPP}
     return Suite("benchmark", 'command = "./bench"', files, "first", ["second"], ("c++ -O1 -g1 bench.cpp -lbenchmark -lpthread -o bench",))
 
 

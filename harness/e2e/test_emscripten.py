@@ -119,7 +119,7 @@ unsigned mix(unsigned), idle(unsigned);
 int main(int count, char** words) {
   const time_t now = time(0);
   fclose(fopen("/tmp/scratch", "w"));
-  return !getenv("HOME") + !localtime(&now) + !malloc(count) + mix(20000000 * count) + idle(count) == 1;
+  return !getenv("HOME") + !localtime(&now) + !malloc(count) + mix(5000000 * count) + idle(count) == 1;
 }
 """
 
@@ -136,7 +136,7 @@ def test_a_module_without_names_gets_its_function_and_keeps_its_bytes(theirs):
     gate = theirs.call("gate", "--base", "HEAD~1", "--json")
     rows = {row["benchmark"]: row for row in gate.json["results"]}
     cause = rows["demo"]["cause"]
-    assert (cause["function"], cause["file"], cause["suspects"][0]["line"]) == ("mix", "mix.c", 4), cause
+    assert (cause["function"], cause["file"], cause["suspects"][0]["line"]) == ("mix", "mix.c", 4), json.dumps(cause)
     subprocess.run(build, shell=True, cwd=theirs.folder, env=theirs.environment, check=True)
     assert rows["demo.wasm/size"]["head"] == (theirs.folder / "demo.wasm").stat().st_size
 
