@@ -3,6 +3,7 @@ program several times slower."""
 import json
 import os
 import sys
+import venv
 
 import pytest
 from test_cause import QUICK, cause_of
@@ -39,6 +40,14 @@ def test_a_script_may_replace_the_variable_that_loads_the_profiler(project):
     project.environment["PATH"] = f"{os.path.dirname(sys.executable)}:{os.environ['PATH']}"
     files = PYTHON | {"run.sh": "PYTHONPATH=. python3 main.py\n"}
     cause = cause_of(gate_change(project, "sh run.sh", files, {"shop.py": ("ROUNDS = ", "import tables\nROUNDS = ")}))
+    assert (cause["file"], cause["line"]) == ("shop.py", 1), cause
+
+
+def test_a_profiled_python_keeps_its_virtual_environment(project, tmp_path):
+    venv.create(tmp_path / "environment", symlinks=True)
+    next(tmp_path.glob("environment/lib/*/site-packages")).joinpath("installed.py").write_text(PYTHON["tables.py"])
+    project.environment["PATH"] = f"{tmp_path}/environment/bin:{os.environ['PATH']}"
+    cause = cause_of(gate_change(project, "python3 main.py", PYTHON, {"shop.py": ("ROUNDS = ", "import installed\nROUNDS = ")}))
     assert (cause["file"], cause["line"]) == ("shop.py", 1), cause
 
 

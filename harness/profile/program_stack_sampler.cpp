@@ -62,6 +62,8 @@ void prepend_for_interpreters(Command& command, const std::filesystem::path& fol
         "exec {4} \"$@\"\n",
         harness::quoted(wrappers.string()), harness::quoted(value), name, separator, interpreter);
     std::filesystem::permissions(wrappers / interpreter, std::filesystem::perms::owner_all);
+    // Started directly, Python would look for its own name in PATH, find the script, and miss its virtual environment.
+    if (command.arguments[0] == interpreter) command.arguments[0] = wrappers / interpreter;
   }
   if (std::getenv("PATH") != nullptr) prepend_to_variable(command, "PATH", wrappers, ':');
 }
