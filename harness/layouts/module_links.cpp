@@ -4,7 +4,6 @@
 #include <fstream>
 #include <ranges>
 #include <set>
-#include <string_view>
 #include <utility>
 
 #include "harness/layouts/compiler_wrappers.h"
