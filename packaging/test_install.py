@@ -242,6 +242,7 @@ def test_a_project_may_have_targets_of_the_same_names(tmp_path):
     assert result.returncode == 0, result.stderr
 
 
+@pytest.mark.weekly  # It recompiles the library. The tests of a subdirectory check the same build without running it.
 def test_fetch_content():
     """FetchContent clones the project, and includes the clone with add_subdirectory()."""
     commit = run("git", "rev-parse", "HEAD", cwd=ROOT).stdout.strip()

@@ -101,6 +101,7 @@ def test_the_npm_packages(npm_packages, unpacked, tmp_path):
     assert_can_compare([user / "node_modules/.bin/swarmperf"], user, unpacked)
 
 
+@pytest.mark.weekly  # test_the_npm_packages installs the same package.
 def test_the_npm_package_without_the_program(npm_packages, tmp_path):
     """On machines that can't run the program, the installation is small, and the command explains what is missing."""
     user, npm = install_into_new_project(tmp_path, npm_packages[0])

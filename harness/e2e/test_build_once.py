@@ -44,7 +44,7 @@ def first_gate(project: Any, change: dict[str, str]) -> Any:
 
 
 @pytest.mark.parametrize("files", [pytest.param(CMAKE, marks=needs("ninja"), id="cmake"),
-                                   pytest.param(MESON, marks=needs("meson", "ninja", "pkg-config"), id="meson")])
+                                   pytest.param(MESON, marks=[pytest.mark.weekly, needs("meson", "ninja", "pkg-config")], id="meson")])
 def test_the_first_gate_compiles_only_what_changed_since_init(theirs: Any, files: dict[str, str]) -> None:
     log = log_compilations(theirs)
     add(theirs, SOURCES | files)

@@ -239,6 +239,7 @@ def test_go_blames_the_loop_header_if_a_loop_gets_longer(sampled: Any) -> None:
 
 @needs("go")
 @pytest.mark.extended
+@pytest.mark.parametrize("sampled", ["perf", pytest.param("ptrace", marks=pytest.mark.weekly)], indirect=True)
 def test_go_test_gets_a_cause_although_it_deletes_its_program(sampled: Any) -> None:
     toml = 'schema = 1\n[[suite]]\nname = "go"\nkind = "go"\ncommand = "go test ."\nlong_run = "0.1s"\n'
     assert gate_project(sampled, GO | {"bench.toml": toml}, "t.go", "1000", "9000")["function"] == "table.Total"

@@ -164,7 +164,7 @@ def check_crash(project: Any, name: str, line: str, others: list[str]) -> None:
 SEGFAULT, THROW_JS, KILL_JS = "*(volatile int*)nullptr = 1;", "throw new Error('no data');", "process.kill(process.pid, 'SIGSEGV');"
 
 
-# The weekly cases take the same way through swarmperf as a quicker one of their language, or only differ in their slow tools.
+# The weekly cases take the same way through swarmperf as a quicker one, or only differ in their slow tools.
 @pytest.mark.parametrize("make, crash, has_line", [
     case(google_benchmark, "signal", SEGFAULT),
     case(google_benchmark, "exception", "if (n > 0) throw n;", EXTENDED),
@@ -182,9 +182,9 @@ SEGFAULT, THROW_JS, KILL_JS = "*(volatile int*)nullptr = 1;", "throw new Error('
     case(tinybench, "signal", KILL_JS, EXTENDED, has_line=False),
     case(benchmarkjs, "exception", THROW_JS, WEEKLY),
     case(mitata, "exit", "process.exit(1);", WEEKLY),
-    case(vitest, "exception", THROW_JS, EXTENDED),
+    case(vitest, "exception", THROW_JS, WEEKLY),
     case(vitest, "signal", KILL_JS, WEEKLY, has_line=False),
-    case(divan, "panic", 'panic!("no data");', needs("cargo"), EXTENDED),
+    case(divan, "panic", 'panic!("no data");', needs("cargo"), WEEKLY),
     case(divan, "exit", "std::process::exit(3);", needs("cargo"), WEEKLY),
     case(criterion, "signal", "std::process::abort();", needs("cargo"), WEEKLY),
     case(jmh, "exception", 'if (true) throw new IllegalStateException("no data");', needs("javac"), WEEKLY)])
@@ -197,7 +197,7 @@ def test_a_crash_in_a_benchmark(theirs: Any, make: Callable[[], Suite], crash: s
 
 @EXTENDED
 @pytest.mark.parametrize("make, crash, has_line", [
-    case(pytest_benchmark, "exception", "import absent"), case(pytest_benchmark, "signal", "os.abort()", WEEKLY),
+    case(pytest_benchmark, "exception", "import absent", WEEKLY), case(pytest_benchmark, "signal", "os.abort()", WEEKLY),
     case(asv, "exception", "import absent"), case(vitest, "exception", THROW_JS, WEEKLY)])
 def test_a_crash_in_an_import_costs_only_the_files_that_need_it(theirs: Any, make: Callable[[], Suite], crash: str, has_line: bool) -> None:
     suite = make()

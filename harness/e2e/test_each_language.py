@@ -53,7 +53,7 @@ def rust():
 
 
 @pytest.mark.parametrize("language", [cpp, pytest.param(go, marks=needs("go")), javascript, python,
-                                      pytest.param(java, marks=[pytest.mark.extended, needs("javac", "mvn")]),
+                                      pytest.param(java, marks=[pytest.mark.weekly, needs("javac", "mvn")]),  # test_forms_java.py is quicker.
                                       pytest.param(rust, marks=[pytest.mark.extended, needs("cargo")])])
 def test_four_times_the_work_fails_the_gate(theirs, tmp_path, language):
     kind, start, build, files = language()

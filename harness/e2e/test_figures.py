@@ -3,7 +3,7 @@ import ctypes.util
 
 import pytest
 import test_leaks
-from test_leaks import commit_versions, extended
+from test_leaks import commit_versions, extended, weekly
 
 shop = test_leaks.shop
 REPORTS = "[gate]\nfail_on = []\n"
@@ -49,7 +49,7 @@ def test_shop(benchmark):
 
 
 @pytest.mark.measures
-@pytest.mark.parametrize("language", [google_counters, extended(python_counters)])
+@pytest.mark.parametrize("language", [google_counters, weekly(python_counters)])
 def test_a_speed_up_changes_no_counter(shop, language):
     commit_versions(shop, language, 'metrics = { sum = "less", mixed = "less", doubled = "less", cache = "less" }\n' + REPORTS)
     rows = rows_of(shop, "declared")
@@ -83,7 +83,7 @@ def test_replaced(benchmark): benchmark(replace)
 
 
 @pytest.mark.measures
-@pytest.mark.parametrize("language", [google_peaks, extended(python_peaks)])
+@pytest.mark.parametrize("language", [google_peaks, weekly(python_peaks)])
 def test_a_peak_is_found_outside_of_malloc_and_below_the_start(shop, language):
     commit_versions(shop, language, REPORTS)
     rows = rows_of(shop, "peak bytes")
@@ -125,7 +125,7 @@ def test_added(benchmark): benchmark(lambda kept: fill(kept) or fill(bytearray(S
 
 # The tests of CallPeakRule cover the same moves with made-up figures.
 @pytest.mark.measures
-@pytest.mark.parametrize("language", [extended(google_moves), pytest.param(python_moves, marks=pytest.mark.weekly)])
+@pytest.mark.parametrize("language", [extended(google_moves), weekly(python_moves)])
 def test_memory_that_has_only_moved_is_no_higher_peak(shop, language):
     commit_versions(shop, language, REPORTS)
     verdicts = {name: row["verdict"] for (name, _), row in rows_of(shop, "peak").items()}
@@ -239,8 +239,7 @@ import org.openjdk.jmh.annotations.*;
 
 @pytest.mark.extended
 @pytest.mark.measures
-@pytest.mark.parametrize("language", [google_mapping, extended(go_mapping, "go"), extended(node_worker, "node"),
-                                      pytest.param(java_unsafe, marks=[pytest.mark.weekly, test_leaks.needs("javac", "mvn")])])
+@pytest.mark.parametrize("language", [google_mapping, extended(go_mapping, "go"), weekly(node_worker, "node"), weekly(java_unsafe, "javac", "mvn")])
 def test_a_leak_is_found_outside_of_malloc(shop, language):
     commit_versions(shop, language)
     row = rows_of(shop, "memory")["leak", "retained bytes"]
@@ -281,7 +280,7 @@ void leak(State& s) { for (auto _ : s) { free(row = (char*)malloc(100)); row = n
     assert (row["verdict"], row["head"]) == ("slower", pytest.approx(65536, rel=0.05)) and "allocated at bench.cpp" in row["note"], row
 
 
-@pytest.mark.extended
+@pytest.mark.weekly  # test_metrics.py follows a metric through the same commands.
 def test_the_history_and_bisect_follow_a_peak(shop):
     code = "void rows(State& s) { for (auto _ : s) { void* volatile all = malloc(1000000 << 3 * changed); free(all); work(); } }\n"
     commit_versions(shop, google(code, ["rows"]), '[gate]\nmetrics = ["time", "memory", "peak"]\n', versions=(0, 0, 1, 1))

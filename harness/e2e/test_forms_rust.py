@@ -41,6 +41,7 @@ class TestCriterion2(TestCriterion):
     folder = "criterion2"
 
 
+@pytest.mark.weekly  # test_each_language.py runs a gate with divan.
 class TestDivan(WithCargo):
     folder = "divan"
     refused = {"forms::prints": "eprintln"}

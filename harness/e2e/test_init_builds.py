@@ -80,6 +80,7 @@ def test_the_compiled_package_is_the_one_that_pytest_imports(theirs: Any, place:
     assert [row["benchmark"] for row in theirs.call("list", "--json").json["results"]] == ["tests/test_speed.py::test_rounds[2]"]
 
 
+@pytest.mark.weekly  # The test with pytest covers the same build.
 @pytest.mark.usefixtures("with_python")
 def test_each_version_of_a_script_gets_its_own_extension_module(theirs: Any) -> None:
     """Only a header changes, which setuptools doesn't notice."""

@@ -116,6 +116,7 @@ def test_python(theirs, place):
     check_init(theirs, "tests/test_slug.py::test_slug")
 
 
+@pytest.mark.weekly  # The test of a conftest.py covers missing imports.
 @pytest.mark.usefixtures("with_python")
 def test_python_with_a_missing_import_in_one_file(theirs):
     add(theirs, {"pyproject.toml": "[project]\nname = 'slug'\nversion = '1'\n",
@@ -186,6 +187,7 @@ def test_meson(theirs):
     assert "-Dbenchmarks=true" in config_of(theirs.folder) and "env PLACE=. build/quick" in config_of(theirs.folder)
 
 
+@pytest.mark.weekly  # test_meson covers the rest of this build.
 @needs("meson", "ninja")
 def test_meson_disables_a_missing_optional_dependency(theirs):
     """The project's own error message names the option."""
@@ -277,6 +279,7 @@ def test_a_program_that_works_for_a_fixed_time_is_suggested_as_a_script(theirs):
     assert "it works for a fixed time" in result.err and "swarmperf init --no-ci --suite ./bench" in result.err, result.err
 
 
+@pytest.mark.weekly  # The test of a custom configure script takes the same steps.
 @needs("make", "autoreconf", "libtoolize")
 def test_autotools(theirs):
     add(theirs, {"configure.ac": "AC_INIT([x], [1])\nAM_INIT_AUTOMAKE([foreign])\nAC_PROG_CXX\n"
@@ -289,6 +292,7 @@ def test_autotools(theirs):
     assert "--enable-benchmarks" in config_of(theirs.folder)
 
 
+@pytest.mark.weekly  # It compiles criterion. test_build_once.py runs init with cargo, too.
 @needs("cargo")
 def test_cargo(theirs):
     """criterion depends on a crate with the same name as this package."""

@@ -43,7 +43,7 @@ def test_a_later_benchmark_that_reads_the_build_folder_gets_its_own(theirs, more
 
 
 @needs_go
-@pytest.mark.parametrize("command", ["gate", "bisect"])
+@pytest.mark.parametrize("command", ["gate", pytest.param("bisect", marks=pytest.mark.weekly)])
 def test_it_also_gets_its_own_if_the_listing_does_not_show_that(theirs, command):
     commit(theirs, GO | {"shop_test.go": LATE_READING, "size.txt": "x"})
     commit(theirs, {"size.txt": "xxxxx"})

@@ -171,10 +171,13 @@ def extended(language, *programs):
     return pytest.param(language, marks=[pytest.mark.extended, needs(*programs)])
 
 
+def weekly(language, *programs):
+    return pytest.param(language, marks=[pytest.mark.weekly, needs(*programs)])
+
+
 @pytest.mark.parametrize("language", [
-    google, extended(go, "go"), extended(divan, "cargo"), extended(python), extended(tinybench, "node"),
-    pytest.param(java, marks=[pytest.mark.weekly, needs("javac", "mvn")]),
-    pytest.param(criterion, marks=[pytest.mark.weekly, needs("cargo")]), pytest.param(catch2, marks=pytest.mark.weekly)])
+    google, extended(go, "go"), extended(python), extended(tinybench, "node"),
+    weekly(divan, "cargo"), weekly(java, "javac", "mvn"), weekly(criterion, "cargo"), weekly(catch2)])
 def test_only_memory_that_keeps_growing_is_a_leak(shop, language):
     place = commit_versions(shop, language, "[gate]\nfail_on = []\n")  # A gate that blocks would stop at the first leak.
     gate = shop.call("gate", "--base", "HEAD~1", "--metrics", "memory", "--all", "--json")
@@ -198,7 +201,7 @@ def test_a_leak_that_ends_in_a_crash_fails(shop):
     assert "in a run to look for leaks" in gate.json["results"][0]["note"]
 
 
-@pytest.mark.extended
+@pytest.mark.weekly  # test_figures.py has a counted leak beside growth outside of malloc, too.
 def test_pages_that_both_versions_keep_outside_the_heap_do_not_hide_a_small_leak(shop):
     def mapping():
         *suite, files = google()

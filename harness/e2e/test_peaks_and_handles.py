@@ -5,7 +5,7 @@ import sys
 import pytest
 import test_leaks
 from test_init_languages import needs
-from test_leaks import commit_versions, extended
+from test_leaks import commit_versions, extended, weekly
 
 shop = test_leaks.shop
 WORSE = {"peak": "peak bytes", "file": "open files", "socket": "open sockets", "thread": "running threads", "goroutine": "running goroutines",
@@ -128,8 +128,8 @@ BENCHMARKS = {google: "peak setup file socket thread", python: "peak file thread
 
 
 @pytest.mark.parametrize("language", [
-    google, extended(python), extended(go, "go"), extended(tinybench, "node"), extended(synchronous_tinybench, "node"),
-    pytest.param(divan, marks=[pytest.mark.weekly, needs("cargo")]), pytest.param(java, marks=[pytest.mark.weekly, needs("javac", "mvn")])])
+    google, extended(tinybench, "node"),
+    weekly(python), weekly(go, "go"), weekly(synchronous_tinybench, "node"), weekly(divan, "cargo"), weekly(java, "javac", "mvn")])
 @pytest.mark.measures
 def test_each_kind_is_found_and_named(shop, language):
     place = commit_versions(shop, language, "[gate]\nfail_on = []\n")

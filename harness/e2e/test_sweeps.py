@@ -49,8 +49,8 @@ def test_google_benchmark_sweeps_in_step_and_a_crash_costs_one_benchmark(theirs,
 
 @pytest.mark.parametrize("language, file, before, added", [
     (python, "test_work.py", "def test_mix", "def test_NAME(benchmark):\n    benchmark(work)\n"),
-    (javascript, "bench.mjs", ".run()", '.add("NAME", () => x = work(x))'),
-    pytest.param(rust, "benches/speed.rs", "fn main", "#[divan::bench]\nfn NAME() -> u32 { work::work() }\n", marks=needs("cargo"))],
+    pytest.param(javascript, "bench.mjs", ".run()", '.add("NAME", () => x = work(x))', marks=pytest.mark.weekly),
+    pytest.param(rust, "benches/speed.rs", "fn main", "#[divan::bench]\nfn NAME() -> u32 { work::work() }\n", marks=[pytest.mark.weekly, needs("cargo")])],
     ids=["pytest", "tinybench", "divan"])
 def test_other_tools_measure_several_benchmarks_in_a_process(theirs, clocked, language, file, before, added):
     shutil.copy(TOOL.with_name("swarmperf-sweep.so"), theirs.tool.parent)

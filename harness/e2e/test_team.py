@@ -17,11 +17,12 @@ def run_sequences(tool, number, examples, steps, phases):
     return sum(model.checked_steps >= steps for model in models)
 
 
+@pytest.mark.weekly  # Each push runs the sequences that once failed.
 def test_short_sequences(quick_tool):
     assert run_sequences(quick_tool, 1, examples=18, steps=8, phases=[Phase.generate]) > 0
 
 
-@pytest.mark.weekly  # test_short_sequences is the quick one.
+@pytest.mark.weekly
 @pytest.mark.parametrize("part", range(4))
 def test_long_sequences(quick_tool, part):
     """Runs 100 sequences of 30 steps in all. TEAM_SEED chooses others."""

@@ -33,9 +33,8 @@ def sleeping_go() -> Suite:
 @pytest.mark.parametrize("make, before, later, verdict", [
     (tinybench, IN_JS, "Promise.resolve().then(() => work());", "incomparable"),
     (tinybench, IN_JS, "work(1e4);", "faster"),
-    (pytest_benchmark, IN_PY, "asyncio.run(start_work())", "incomparable"),
     pytest.param(sleeping_go, IN_GO, "go time.Sleep(time.Millisecond)", "incomparable", marks=needs("go")),
-    pytest.param(asv, IN_PY, "asyncio.run(start_work())", "incomparable", marks=WEEKLY),
+    *(pytest.param(tool, IN_PY, "asyncio.run(start_work())", "incomparable", marks=WEEKLY) for tool in (pytest_benchmark, asv)),
     *(pytest.param(tool, IN_JS, "setTimeout(work);", "incomparable", marks=WEEKLY) for tool in (benchmarkjs, mitata, vitest))])
 def test_work_that_nobody_awaits_is_no_gain(theirs: Any, make: Callable[[], Suite], before: tuple[str, str], later: str, verdict: str) -> None:
     suite = make()

@@ -24,6 +24,7 @@ def test_the_keys_of_a_study_are_documented(study):
     assert holds("validate", study[0].stdout)["checks"]
 
 
+@pytest.mark.weekly  # It runs the study of the other tests two more times.
 def test_a_seed_makes_the_study_and_another_seed_another_one(study):
     def power(seed):
         result = validate("--statistics", "--sessions", 1, "--seed", seed, "--json", "--quiet")

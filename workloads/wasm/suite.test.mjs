@@ -63,14 +63,16 @@ test("reports the peak of a call in the module", {skip}, async () => {
 const leftOut = "-impl=naive|^scalability/agents/.*/agents=(1|10|20|50)/workers=(1|all)$" +
   "|^scalability/agents/pattern=(star|mesh|hierarchy)/task=(medium|heavy)|growth/createAgents" +
   "|^memory/gc/agents=(10|50)/|^daa/campaign/agents=(10|20)";
+// These take seconds each, because they run agents for a fixed time or start Node again, so one engine runs them.
+const leftOutOfOtherEngines = `${leftOut}|^memory/(gc/|soak)|^scalability/(agents/|degraded|messages/|soak)|^daa/(autonomy|campaign/)`;
 const engines = [
-  ["simd", ["--no-liftoff", "--single-threaded", "--wasm-lazy-compilation"]],
+  ["simd", ["--no-liftoff", "--single-threaded", "--wasm-lazy-compilation"], leftOut],
   ["scalar", ["--no-liftoff"], "^wasm/"],  // The next row runs the same module; only these benchmarks load others.
   ["scalar", ["--no-liftoff", "--no-enable-sse4-1"]],  // what a processor without SSE4.1 is to V8: no SIMD
   ["relaxed", ["--no-liftoff", ...relaxed]],
 ];
 describe("on every engine", {concurrency: availableParallelism()}, () => {
-  for (const [variant, flags, names = leftOut] of engines) {
+  for (const [variant, flags, names = leftOutOfOtherEngines] of engines) {
     test(`all results are right on node/${variant} with ${flags.join(" ")}`, {skip: skip || (variant === "relaxed" && withoutRelaxed)}, async () => {
       const filter = `--benchmark_filter=${names}`;
       const {json, declaration} = await suite(flags, `--variant=${variant}`, filter, "--iterations=1", "--batches=1");
