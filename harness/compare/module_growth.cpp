@@ -34,7 +34,7 @@ std::string largest_growths(PartSizes before, const PartSizes& after) {
 
 std::string growth_text(const SuiteSpec& base, const SuiteSpec& head) try {
   const auto sizes_of = [](const SuiteSpec& suite) {
-    return read_wasm_sizes(whole_file(suite.folder + "/" + suite.name).value_or(""));
+    return read_wasm_sizes(whole_file(suite.folder + "/" + module_file_of(suite)).value_or(""));
   };
   const WasmSizes before = sizes_of(base), after = sizes_of(head);
   const std::string sections = largest_growths(before.sections, after.sections);

@@ -228,7 +228,8 @@ Config parse_config(const std::string& text, const std::string& path, const std:
   // A project without benchmarks may only have modules, which init names as its artefacts.
   if (config.suites.empty()) {
     for (const std::string& artefact : config.build.artefacts) {
-      if (!artefact.ends_with(".wasm") || artefact.contains('*')) continue;
+      const bool may_hold_module = artefact.ends_with(".wasm") || is_script_or_page(artefact);
+      if (!may_hold_module || artefact.contains('*')) continue;
       config.suites.push_back(size_suite_of(artefact));
       config.suites.back().folder = folder;
     }

@@ -18,6 +18,7 @@ CMAKE += f"if(EMSCRIPTEN)\nadd_executable(demo demo.c)\ntarget_link_options(demo
 BUILDS = {"cmake": {"CMakeLists.txt": CMAKE},
           "make": {"Makefile": f"all:\n\ttrue\nweb: demo.c\n\temcc -O1 {LINK} demo.c -o demo.js\n"},
           "script": {"web/build-wasm.sh": f"mkdir -p build && emcc -O1 {LINK} demo.c -o build/demo.js\n"},
+          "script in its folder": {"web/build.sh": f"emcc -O1 {LINK} -sSINGLE_FILE ../demo.c -o demo.js\n", "Makefile": "web:\n\temcc absent.c\n"},
           "npm": {"CMakeLists.txt": CMAKE, "package.json": '{"scripts": {"build": "emcmake cmake -B build && cmake --build build"}}'}}
 
 # It behaves like Google Benchmark without -sNODERAWFS, which can't write the file of --benchmark_out.
@@ -63,6 +64,28 @@ def test_a_module_may_grow_within_the_tolerance(theirs):
     assert code == 0 and rows["out/demo.wasm/size"]["head"] - rows["out/demo.wasm/size"]["base"] == 60, rows
 
 
+def gate_modules(project, command, files_of):
+    """Commits two versions, of which the second has a larger module, and returns the rows of sizes that are red."""
+    settings = f'schema = 1\n[build]\ncommands = [{json.dumps(command)}]\n[[suite]]\nname = "other"\nkind = "command"\ncommand = "true"\n'
+    for size in 1000, 1500:
+        add(project, {"bench.toml": settings + '[gate]\nfail_on = ["slower"]\n'} | files_of(size))
+    gate = project.call("gate", "--base", "HEAD~1", "--json")
+    assert gate.code == 1, gate.out + gate.err
+    return {row["benchmark"]: (row["base"], row["head"]) for row in gate.json["results"]
+            if row["verdict"] == "slower" and row["benchmark"].endswith("/size")}
+
+
+def test_a_module_is_followed_if_its_name_has_a_hash(theirs):
+    command = "mkdir -p out && rm -f out/* && for name in app worker; do cp $name out/$name-$(cat app worker | sha256sum | cut -c-8).wasm; done"
+    red = gate_modules(theirs, command, lambda size: {"app": "a" * 3000, "worker": "w" * size})
+    assert [(name[:11], sizes) for name, sizes in red.items()] == [("out/worker-", (1000, 1500))]
+
+
+def test_a_committed_module_is_gated_unless_it_belongs_to_tests(theirs):
+    red = gate_modules(theirs, "cp source dist/app.wasm", lambda size: {"source": "s" * size, "dist/app.wasm": "old", "tests/big.wasm": "t" * size})
+    assert red == {"dist/app.wasm/size": (1000, 1500)}
+
+
 def add_program(project, kind="benchmark"):
     add(project, {"speed.cjs": PROGRAM, "speed.wasm": "Could not compile benchmark re",
                   "bench.toml": f'schema = 1\n[[suite]]\nname = "speed"\nkind = "{kind}"\ncommand = "node speed.cjs"\n'})
@@ -90,7 +113,7 @@ def test_init_gates_the_size_of_a_module(theirs, build):
     theirs.commit("measure")
     add(theirs, {"demo.c": "#include <stdio.h>\n" + AREA.replace("return", 'printf("%f", width); return')})
     gate = theirs.call("gate", "--base", "HEAD~1")
-    assert gate.code == 1 and "demo.wasm/size" in gate.out, gate.out + gate.err + config_of(theirs.folder)
+    assert gate.code == 1 and ("demo.js/size" if "folder" in build else "demo.wasm/size") in gate.out, gate.out + gate.err + config_of(theirs.folder)
 
 
 OUTSIDE = "emcc demo.c && touch ../changed"
@@ -209,8 +232,8 @@ def test_go_runs_as_webassembly(theirs):
     add(theirs, {"go.mod": "module example.org/shop\n\ngo 1.27\n",
                  "shop_test.go": 'package shop\nimport "testing"\nfunc BenchmarkTotal(b *testing.B) { for b.Loop() {} }\n',
                  "bench.toml": 'schema = 1\n[[suite]]\nname = "wasm"\nkind = "go"\ncommand = "env GOOS=js GOARCH=wasm go test ."\n'})
-    listed = theirs.call("list")  # Go's listing runs each benchmark.
-    assert listed.code == 0 and "BenchmarkTotal" in listed.out, listed.out + listed.err
+    ran = theirs.call("run", "--processes", "1", "--json")
+    assert {(row["benchmark"], row["lane"]) for row in ran.json["results"]} == {("BenchmarkTotal", "node")}, ran.err
 
 
 def test_the_report_compares_node_with_the_native_build(theirs):

@@ -272,7 +272,7 @@ Listing list_without(const SuiteSpec& suite, ListingFailures failures) {
   }
   if (!failure.empty()) fail(failure);
   Listing listing;
-  listing.lane = adapter.lane;
+  listing.lane = adapter.lane_of ? adapter.lane_of(command) : adapter.lane;
   listing.loads_libraries = listed.loads_clock;
   listing.trace = listed.trace;
   listing.start_s = double(outcome.elapsed_ns) * 1e-9;
@@ -345,7 +345,6 @@ std::vector<Sample> adapted_samples(const Adapter& adapter, const AdapterRequest
       if (sample.series.benchmark != b.suite_name) continue;
       Sample& adapted = samples.emplace_back(sample);
       adapted.series.benchmark = b.name;
-      adapted.series.lane = adapter.lane;
       adapted.series.clock = b.clock;
       adapted.series.version = b.version;
       adapted.series.primary = adapted.series.judged = is_first;

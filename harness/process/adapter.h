@@ -61,6 +61,8 @@ struct UnreadableResults : std::runtime_error {
 struct Adapter {
   SuiteKind kind;
   std::string lane;
+  // Returns the platform of a tool whose command chooses it. Without this function, that is `lane`.
+  std::function<std::string(const Command&)> lane_of = {};
   bool takes_several;         // whether one request may name several benchmarks
   bool measures_all = false;  // the tool ignores the selection and measures everything
   // Adds the request's arguments and variables to the command from bench.toml.

@@ -326,6 +326,7 @@ void PreparedLaunch::read_all(const Outcome& outcome, std::span<const Benchmark>
   if (question_) {
     try {
       launch.samples = adapted_samples(adapter_of(suite_.kind), *question_, benchmarks, outcome);
+      for (Sample& sample : launch.samples) sample.series.lane = listing_.lane;
       apply_directions(suite_, launch.samples);
     } catch (const SkippedBenchmark& skipped) {
       launch.failure = skipped.what();

@@ -31,9 +31,9 @@ void add_git_files(Manifest& manifest, const Repository& repository, const Check
 }
 
 std::vector<SuiteSpec> with_size_suites(std::vector<SuiteSpec> suites, const Manifest& manifest,
-                                        const std::filesystem::path& project) {
+                                        const std::filesystem::path& root, const std::filesystem::path& project) {
   for (const auto& [path, entry] : manifest) {
-    if (entry.is_tracked || entry.type != ManifestEntry::Type::file || !is_own_module(path)) continue;
+    if (entry.is_tracked || entry.type != ManifestEntry::Type::file || !is_own_module(root, path)) continue;
     const std::string module = std::filesystem::path(path).lexically_proximate(project);
     if (!std::ranges::contains(suites, module, &SuiteSpec::name)) suites.push_back(size_suite_of(module));
   }
@@ -97,7 +97,7 @@ Version built_version(Repository& repository, const Checkout& checkout, const Co
   if (!manifest)
     throw Error(Exit::store, manifest_file(folders.root) + " is damaged; delete it, and the commit is built again");
   const std::filesystem::path project = std::filesystem::path(built.folder).lexically_relative(folders.root);
-  const std::vector<SuiteSpec> suites = with_size_suites(config.suites, *manifest, project);
+  const std::vector<SuiteSpec> suites = with_size_suites(config.suites, *manifest, folders.root, project);
   add_git_files(*manifest, repository, checkout);
   auto footprints = std::make_shared<Footprints>(std::move(folders), std::move(*manifest));
   footprints->restore = built.restore;

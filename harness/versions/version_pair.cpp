@@ -39,6 +39,7 @@
 #include "harness/versions/in_place_build.h"
 #include "harness/versions/local_build.h"
 #include "harness/versions/local_rebuild.h"
+#include "harness/versions/module_pairs.h"
 #include "harness/versions/needed_suites.h"
 #include "harness/versions/pinned_runtimes.h"
 #include "harness/versions/preflight.h"
@@ -418,6 +419,7 @@ VersionPair prepare_versions(const Request& request, Tools& tools) {
     throw Error(Exit::usage, "both versions have to be of one kind: two commits, two build folders or two executables");
   VersionPair sides = request.base.kind == Source::Kind::ref ? from_isolated_refs(request, tools)
                                                              : from_existing_builds(request, tools);
+  pair_modules(sides);
   if (!request.pair.empty()) sides.is_one_build = false;  // The two benchmarks may well differ.
   if (sides.is_one_build) sides.findings.push_back(notices::one_build(""));
   for (Version* side : {&sides.base, &sides.head}) limit_launches(request.measuring, side->suites);

@@ -9,6 +9,7 @@
 #include <array>
 #include <filesystem>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <ranges>
 #include <regex>
 #include <set>
@@ -72,15 +73,13 @@ std::string make_target() {
   return "";
 }
 
-// Returns the modules below a folder that aren't among the project's own files.
+// Returns the modules below a folder that are new, or differ from the committed ones.
 std::vector<std::string> built_modules_in(const std::string& folder) {
-  const std::string listed =
-      shell("git ls-files -z --others -- " + harness::quoted(folder + "/*.wasm"), "", {}, 60, Command::Keep::whole)
-          .output;
-  std::istringstream paths(listed);
+  const std::string listing = "git ls-files -z --others --modified -- " + harness::quoted(folder);
+  std::istringstream paths(shell(listing, "", {}, 60, Command::Keep::whole).output);
   std::vector<std::string> modules;
   for (std::string path; std::getline(paths, path, '\0');) {
-    if (is_own_module(path)) modules.push_back(path);
+    if (fs::exists(path) && is_own_module(".", path)) modules.push_back(path);
   }
   return modules;
 }
@@ -130,13 +129,30 @@ bool is_build_script(const std::string& file) {
   return std::regex_search(name, builds) && !std::regex_search(name, does_more);
 }
 
-Recipe recipe_of_script(const std::string& file, const Search& search) {
+Recipe recipe_of_script(const std::string& file, const std::string& folder, const Search& search) {
   const bool is_executable = (fs::status(file).permissions() & fs::perms::owner_exec) != fs::perms::none;
-  const std::string command = (is_executable ? "" : "bash ") + harness::quoted("./" + file);
-  const std::string change = effects_of(whole_file(file).value_or("")).outside_change;
+  std::string command = (is_executable ? "" : "bash ") + harness::quoted("./" + fs::relative(file, folder).string());
+  if (folder != ".") command = fmt::format("cd {} && {}", harness::quoted(folder), command);
+  const std::string change = effects_of(whole_file(file).value_or(""), folder).outside_change;
   if (!change.empty()) return not_run(command, change);
   const ProjectCopy copy;
   return with_command({}, command, search);
+}
+
+// A script doesn't say whether it starts in the project's folder or in its own, so both are tried.
+Recipe recipe_of_scripts(const std::vector<std::string>& scripts, const Search& search) {
+  constexpr std::size_t max_tried_scripts = 3;
+  std::optional<Recipe> first_failure;
+  for (const std::string& script : scripts | std::views::take(max_tried_scripts)) {
+    std::vector<std::string> folders = {"."};
+    if (script.contains('/')) folders.push_back(fs::path(script).parent_path());
+    for (const std::string& folder : folders) {
+      Recipe recipe = recipe_of_script(script, folder, search);
+      if (recipe.has_suite()) return recipe;
+      if (!first_failure) first_failure = std::move(recipe);
+    }
+  }
+  return first_failure.value_or(Recipe());
 }
 
 // Builds the programs that are neither benchmarks nor tests, because the project may ship them.
@@ -184,17 +200,22 @@ Preparation emsdk_preparation() {
 
 Recipe try_build(const std::vector<std::string>& files, const Search& search) try {
   if (!is_installed("emcc")) return {.obstacle = "emcc isn't installed: apt-get install emscripten, or use emsdk"};
-  if (const std::string script = package_script(); !script.empty()) return recipe_of_package(script, search);
-  if (const std::string target = make_target(); !target.empty()) return recipe_of_make(target, search);
-  Recipe recipe = {.obstacle = files[0] + " names Emscripten, but init doesn't know how to start that build"};
+  std::vector<Recipe> tried;
+  const auto works = [&](Recipe recipe) { return tried.emplace_back(std::move(recipe)).has_suite(); };
+  if (const std::string script = package_script(); !script.empty() && works(recipe_of_package(script, search)))
+    return tried.back();
+  if (const std::string target = make_target(); !target.empty() && works(recipe_of_make(target, search)))
+    return tried.back();
   if (fs::exists("CMakeLists.txt")) {
     // An option such as one for -Werror may only work with the project's own version of Emscripten.
     const std::vector<std::string> options = own_emscripten_options(files);
-    recipe = recipe_of_cmake(search, options);
-    if (!recipe.has_suite() && !options.empty()) recipe = recipe_of_cmake(search, {});
+    if (works(recipe_of_cmake(search, options))) return tried.back();
+    if (!options.empty() && works(recipe_of_cmake(search, {}))) return tried.back();
   }
-  const auto script = std::ranges::find_if(files, is_build_script);
-  return recipe.has_suite() || script == files.end() ? recipe : recipe_of_script(*script, search);
+  const auto scripts = files | std::views::filter(is_build_script) | std::ranges::to<std::vector>();
+  if (!scripts.empty() && works(recipe_of_scripts(scripts, search))) return tried.back();
+  if (!tried.empty()) return tried.front();
+  return {.obstacle = files[0] + " names Emscripten, but init doesn't know how to start that build"};
 } catch (const Error& error) {
   if (error.is_interrupt()) throw;
   return {.obstacle = error.what()};
@@ -215,7 +236,7 @@ Recipe find(Search& search) {
     return recipe;
   }
   // A library may only support Emscripten, and link no module itself.
-  if (recipe.obstacle.empty()) recipe.obstacle = "its build makes no .wasm file";
+  if (recipe.obstacle.empty()) recipe.obstacle = "its build makes no module";
   // Many projects only mention Emscripten, so init goes on without this build.
   const std::string remark = fmt::format(
       "WebAssembly isn't measured, because {}; to gate a module's size, add its build to [build] commands in "

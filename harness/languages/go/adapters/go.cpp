@@ -80,11 +80,14 @@ bool supports_alternation(Command command, const Limits& limits) {
   return (outcome.errors + outcome.output).find("alternation 1 of") != std::string::npos;
 }
 
-bool builds_for_webassembly(const Command& command) {
-  const char* const inherited = std::getenv("GOARCH");
-  return (inherited != nullptr && std::string_view(inherited) == "wasm") ||
-         std::ranges::any_of(command.arguments, [](const std::string& word) { return word.contains("GOARCH=wasm"); });
+bool has_setting(const Command& command, const std::string& variable, const std::string& value) {
+  const char* const inherited = std::getenv(variable.c_str());
+  const auto sets_it = [&](const std::string& word) { return word.contains(variable + "=" + value); };
+  return (inherited != nullptr && inherited == value) || std::ranges::any_of(command.arguments, sets_it);
 }
+
+bool builds_for_webassembly(const Command& command) { return has_setting(command, "GOARCH", "wasm"); }
+bool builds_for_javascript(const Command& command) { return has_setting(command, "GOOS", "js"); }
 
 // Returns the value of -cpu in the command, or else GOMAXPROCS from the environment, or "".
 std::string configured_processors(const Command& command) {
@@ -366,6 +369,7 @@ ALLOCATION_COUNTER({.kind = SuiteKind::go,
                     .has_peaks = false});
 ADAPTER({.kind = SuiteKind::go,
          .lane = "native",
+         .lane_of = [](const Command& command) { return builds_for_javascript(command) ? "node" : "native"; },
          .takes_several = true,
          .ask = prepare_command,
          .read = parse_results,
