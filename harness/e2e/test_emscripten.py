@@ -19,6 +19,7 @@ BUILDS = {"cmake": {"CMakeLists.txt": CMAKE},
           "make": {"Makefile": f"all:\n\ttrue\nweb: demo.c\n\temcc -O1 {LINK} demo.c -o demo.js\n"},
           "script": {"web/build-wasm.sh": f"mkdir -p build && emcc -O1 {LINK} demo.c -o build/demo.js\n"},
           "script in its folder": {"web/build.sh": f"emcc -O1 {LINK} -sSINGLE_FILE ../demo.c -o demo.js\n", "Makefile": "web:\n\temcc absent.c\n"},
+          "emmake": {"web/Makefile": f"# Call it through emmake.\ndemo.js: ../demo.c\n\t$(CC) -O1 {LINK} ../demo.c -o demo.js\n"},
           "npm": {"CMakeLists.txt": CMAKE, "package.json": '{"scripts": {"build": "emcmake cmake -B build && cmake --build build"}}'}}
 
 # It behaves like Google Benchmark without -sNODERAWFS, which can't write the file of --benchmark_out.
@@ -164,7 +165,8 @@ def test_a_module_without_names_gets_its_function_and_keeps_its_bytes(theirs):
     assert rows["demo.wasm/size"]["head"] == (theirs.folder / "demo.wasm").stat().st_size
 
 
-OPTIONS = {"preset": {"CMakePresets.json": json.dumps({"version": 6, "configurePresets": [
+OPTIONS = {"workflow": {"web.yml": "run: >\n  emcmake cmake ..\n  -DCMAKE_BUILD_TYPE=Debug\n  -DWEB=ON\n"},
+           "preset": {"CMakePresets.json": json.dumps({"version": 6, "configurePresets": [
                {"name": "base", "cacheVariables": {"WEB": True, "CMAKE_BUILD_TYPE": "Debug"}},
                {"name": "web", "inherits": "base", "toolchainFile": "$env{EMSDK}/Emscripten.cmake"}]})},
            "script": {"web.sh": "emcmake cmake -B out -DCMAKE_BUILD_TYPE=Debug -DROOT=$PWD \\\n  -DWEB=ON && make -DOTHER=1\n"}}
@@ -177,6 +179,20 @@ def test_init_takes_the_options_of_the_projects_own_build(theirs, place):
     result = theirs.call("init", "--no-ci")
     assert result.code == 0 and "the gate compares the size of" in result.out, result.out + result.err
     assert re.findall(r"-D[\w=]+", config_of(theirs.folder)) == ["-DCMAKE_BUILD_TYPE=Release", "-DWEB=ON"]
+
+
+# Each of these fails where a project would download something.
+FAILING_CMAKE = {
+    "before project": CMAKE.replace("project(", "if(EMSCRIPTEN)\nset(IS_WEB ON)\nendif()\nproject(") + "if(NOT IS_WEB)\nmessage(FATAL_ERROR absent)\nendif()\n",
+    "with benchmarks": CMAKE + 'option(BUILD_BENCHMARKS "" OFF)\nif(BUILD_BENCHMARKS)\nfind_package(benchmark 99 REQUIRED)\nendif()\n'}
+
+
+@pytest.mark.parametrize("place", [pytest.param(name, marks=needs_emscripten) for name in FAILING_CMAKE])
+def test_a_failure_that_the_module_does_not_need_leaves_its_size_gated(theirs, place):
+    theirs.environment["NODE_PATH"] = "/usr/share/nodejs"
+    add(theirs, {"CMakeLists.txt": FAILING_CMAKE[place], "demo.c": AREA})
+    result = theirs.call("init", "--no-ci")
+    assert result.code == 0 and "the gate compares the size of" in result.out, result.out + result.err
 
 
 def test_init_names_the_webassembly_half_if_the_native_one_fails(theirs):

@@ -41,6 +41,8 @@ namespace {
 using namespace harness;
 namespace fs = std::filesystem;
 
+constexpr std::size_t max_tried_files = 3;  // of each kind, because each may be a long build
+
 bool starts_emscripten(const std::string& command) {
   const auto is_started = [&](const char* program) { return contains_word(lower_case(command), program); };
   return command.contains("em++") || std::ranges::any_of(std::array{"emcc", "emcmake", "emmake"}, is_started);
@@ -57,10 +59,10 @@ std::string package_script() {
   return found;
 }
 
-// Returns the first target of the Makefile whose recipe starts Emscripten, or "".
-std::string make_target() {
+// Returns the first target of a Makefile whose recipe starts Emscripten, or "".
+std::string make_target(const std::string& makefile) {
   static const std::regex rule(R"(([\w./-]+) *:($|[^=]))");
-  std::istringstream lines(whole_file("Makefile").value_or(""));
+  std::istringstream lines(whole_file(makefile).value_or(""));
   std::string target;
   for (std::string line; std::getline(lines, line);) {
     if (line.starts_with('\t')) {
@@ -114,10 +116,16 @@ Recipe recipe_of_package(const std::string& script, Search search) {
   return with_command(recipe, command, search);
 }
 
-Recipe recipe_of_make(const std::string& target, const Search& search) {
-  const std::string command = "make " + harness::quoted(target);
+// A Makefile either has a rule that starts Emscripten, or is meant to be called through emmake.
+std::optional<Recipe> recipe_of_make(const std::string& makefile, const Search& search) {
+  const std::string target = make_target(makefile);
+  const bool needs_emmake = target.empty() && contains_word(whole_file(makefile).value_or(""), "emmake");
+  if (target.empty() && !needs_emmake) return std::nullopt;
+  const std::string folder = makefile.contains('/') ? fs::path(makefile).parent_path().string() : ".";
+  std::string command = needs_emmake ? "emmake make" : "make " + harness::quoted(target);
+  if (folder != ".") command += " -C " + harness::quoted(folder);
   const ProjectCopy copy;
-  const std::string change = dry_run_make(target).outside_change;
+  const std::string change = dry_run_make(target, folder).outside_change;
   return change.empty() ? with_command({}, command, search) : not_run(command, change);
 }
 
@@ -141,9 +149,8 @@ Recipe recipe_of_script(const std::string& file, const std::string& folder, cons
 
 // A script doesn't say whether it starts in the project's folder or in its own, so both are tried.
 Recipe recipe_of_scripts(const std::vector<std::string>& scripts, const Search& search) {
-  constexpr std::size_t max_tried_scripts = 3;
   std::optional<Recipe> first_failure;
-  for (const std::string& script : scripts | std::views::take(max_tried_scripts)) {
+  for (const std::string& script : scripts | std::views::take(max_tried_files)) {
     std::vector<std::string> folders = {"."};
     if (script.contains('/')) folders.push_back(fs::path(script).parent_path());
     for (const std::string& folder : folders) {
@@ -170,11 +177,25 @@ void add_other_modules(const CMakeSuites& found, const Search& search, Recipe& r
   recipe.commands.push_back(command);
 }
 
+bool reads_emscripten_before_project() {
+  const std::string text = lower_case(whole_file("CMakeLists.txt").value_or(""));
+  return text.substr(0, text.find("\nproject")).contains("emscripten");
+}
+
 Recipe recipe_of_cmake(Search search, std::vector<std::string> options) {
   options.append_range(search.cmake_arguments);
   search.build_shared = Search().build_shared;  // More targets follow, and they need the build in this folder.
   const std::string folder = fmt::format("{}/wasm", own_build_folder);
-  CMakeSuites found = find_cmake_suites({".", folder, release_build_arguments(options), true}, search);
+  const CMakeRequest request = {".", folder, release_build_arguments(options), true};
+  std::error_code is_missing;
+  fs::remove(folder + "/CMakeCache.txt", is_missing);  // It would keep the options of an earlier try.
+  CMakeSuites found = find_cmake_suites(request, search);
+  if (found.suites.empty() && !found.error.empty()) {
+    // The options that turn the benchmarks on may be to blame, and the other modules don't need them.
+    fs::remove(folder + "/CMakeCache.txt", is_missing);
+    found.request = request;
+    found.other_programs = query_cmake(request).executables;
+  }
   for (FoundSuite& suite : found.suites) suite.name += "-node";
   Recipe recipe = {.commands = found.commands, .suites = found.suites, .build_folder = own_build_folder};
   add_other_modules(found, search, recipe);
@@ -204,16 +225,25 @@ Recipe try_build(const std::vector<std::string>& files, const Search& search) tr
   const auto works = [&](Recipe recipe) { return tried.emplace_back(std::move(recipe)).has_suite(); };
   if (const std::string script = package_script(); !script.empty() && works(recipe_of_package(script, search)))
     return tried.back();
-  if (const std::string target = make_target(); !target.empty() && works(recipe_of_make(target, search)))
-    return tried.back();
+  const auto works_with_make = [&](const std::string& makefile) {
+    return recipe_of_make(makefile, search).transform(works).value_or(false);
+  };
+  if (works_with_make("Makefile")) return tried.back();
   if (fs::exists("CMakeLists.txt")) {
     // An option such as one for -Werror may only work with the project's own version of Emscripten.
     const std::vector<std::string> options = own_emscripten_options(files);
     if (works(recipe_of_cmake(search, options))) return tried.back();
     if (!options.empty() && works(recipe_of_cmake(search, {}))) return tried.back();
+    // The toolchain only sets this variable in project(), and some projects read it before that.
+    if (reads_emscripten_before_project() && works(recipe_of_cmake(search, {"-DEMSCRIPTEN=1"}))) return tried.back();
   }
   const auto scripts = files | std::views::filter(is_build_script) | std::ranges::to<std::vector>();
   if (!scripts.empty() && works(recipe_of_scripts(scripts, search))) return tried.back();
+  const auto is_nested_makefile = [](const std::string& file) { return file.ends_with("/Makefile"); };
+  for (const std::string& makefile :
+       files | std::views::filter(is_nested_makefile) | std::views::take(max_tried_files)) {
+    if (works_with_make(makefile)) return tried.back();
+  }
   if (!tried.empty()) return tried.front();
   return {.obstacle = files[0] + " names Emscripten, but init doesn't know how to start that build"};
 } catch (const Error& error) {

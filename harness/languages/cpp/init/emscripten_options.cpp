@@ -49,6 +49,12 @@ std::optional<Options> options_of_preset() {
   return std::nullopt;
 }
 
+// A shell's line continues after a backslash. In a folded text of YAML, the next option simply follows.
+bool continues_after(const std::string& text, std::size_t line_end) {
+  const std::size_t next_word = text.find_first_not_of(" \t\r\n", line_end);
+  return text[line_end - 1] == '\\' || (next_word != std::string::npos && text.compare(next_word, 2, "-D") == 0);
+}
+
 // Quoted values are left out, because they may have spaces.
 Options options_of_first_call(const std::vector<std::string>& files) {
   for (const std::string& file : files) {
@@ -56,7 +62,7 @@ Options options_of_first_call(const std::vector<std::string>& files) {
     const std::size_t begin = text.find("emcmake cmake");
     if (begin == std::string::npos) continue;
     std::size_t end = text.find('\n', begin);
-    while (end != std::string::npos && text[end - 1] == '\\') end = text.find('\n', end + 1);
+    while (end != std::string::npos && continues_after(text, end)) end = text.find('\n', end + 1);
     Options options;
     std::istringstream words(text.substr(begin, end - begin));
     for (std::string word; words >> word && word != "&&";) {
