@@ -4,7 +4,6 @@ import sys
 
 import pytest
 import test_leaks
-from test_init_languages import needs
 from test_leaks import commit_versions, extended, weekly
 
 shop = test_leaks.shop
