@@ -2,13 +2,15 @@
 import json
 import os
 import shutil
+import time
 from pathlib import Path
 from unittest import mock
 
 import pytest
 from isolation import isolated_environment
-from tiers import ROOT, Selection, group_of
+from tiers import OUT_OF_TIME, ROOT, Selection, group_of
 
+DEADLINE = pytest.StashKey[float | None]()
 shared_fixtures_cpu_s: dict[str, float] = {}  # This maps the name of each fixture that tests share to the processor time of its setup.
 
 
@@ -26,8 +28,17 @@ def pytest_collection_modifyitems(config, items):
     if file := config.getoption("selection"):
         choice = json.loads(Path(file).read_text())
         selection = Selection(**choice["selection"])
+        is_second_try = config.getoption("lf", False)
+        config.stash[DEADLINE] = None if is_second_try else selection.deadline
         items[:] = [item for item in items if group_of(id_of(item)).name == choice["group"]
                     and selection.includes(id_of(item), bool(item.get_closest_marker("extended")), bool(item.get_closest_marker("weekly")))]
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_setup(item):
+    deadline = item.config.stash.get(DEADLINE, None)
+    if deadline is not None and time.time() > deadline:
+        pytest.skip(OUT_OF_TIME)
 
 
 @pytest.fixture(scope="session", autouse=True)

@@ -20,7 +20,7 @@ from affected import TEST, changed_files, select_changed
 from isolation import isolated_environment
 from outcomes import Outcome
 from runners import Run, Runner, runner_for
-from tiers import CPP, NODE, PYTHON, ROOT, Build, Group, Selection
+from tiers import CPP, NODE, OUT_OF_TIME, PYTHON, ROOT, Build, Group, Selection
 
 SKIPPED_FOLDERS = {"build", "node_modules", ".git"}
 TRIED_AGAIN_MAX = 5  # failed tests of a runner: more of them are no chance
@@ -71,14 +71,16 @@ def folder_of_files(memory: Path = MEMORY_FOLDER, bytes_min: int = MEMORY_BYTES_
 def summary(outcomes: list[Outcome], *remarks: str) -> tuple[str, int]:
     """The lines to end with, and the exit code."""
     failed = [name for outcome in outcomes for name in outcome.failed]
-    skipped = [name for outcome in outcomes for name in outcome.skipped]
+    skipped = [name for outcome in outcomes for name in outcome.skipped if not name.endswith(OUT_OF_TIME)]
+    late = sum(len(outcome.skipped) for outcome in outcomes) - len(skipped)
     passed = sum(outcome.passed for outcome in outcomes)
     second_try = [name for outcome in outcomes for name in outcome.second_try]
     slowest = sorted(((taken, name) for outcome in outcomes for name, taken in outcome.seconds.items()), reverse=True)
     lines = [f"slowest: {taken:4.0f} s  {name}" for taken, name in slowest[:SLOWEST_SHOWN]]
     lines += [f"passed at the second try: {name}" for name in second_try]
     lines += [f"failed: {name}" for name in failed] + [f"skipped: {name}" for name in skipped]
-    lines += [*remarks, f"{passed} passed, {len(failed)} failed, {len(skipped)} skipped"]
+    late_count = f", {late} not run because {OUT_OF_TIME}" if late else ""
+    lines += [*remarks, f"{passed} passed, {len(failed)} failed, {len(skipped)} skipped{late_count}"]
     return "\n".join(lines), 0 if passed and not failed else 1
 
 
@@ -139,6 +141,7 @@ def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="scripts/test", description=__doc__, allow_abbrev=False)
     parser.add_argument("--only", choices=[CPP, NODE, PYTHON], help="run one runner (default: all)")
     parser.add_argument("--build", default=RELEASE, help="run both tiers, and take the C++ tests from this finished build")
+    parser.add_argument("--minutes", type=int, help="start no Python test after this time, and count those that are left (default: no limit)")
     parser.add_argument("--check-arguments", action="store_true", help=argparse.SUPPRESS)
     tiers = parser.add_mutually_exclusive_group()
     for tier, tests in [("changed", "the quick tests of the parts that changed since the main branch, and the slow tests of the changed folders"),
@@ -166,6 +169,8 @@ def main() -> int:
             return 0
         selection, too_slow = select_changed(ROOT, changed, files, selection.slow)
         print(f"== parts to test: {', '.join(selection.parts)}; slow tests of the changed folders: {len(selection.added)}", flush=True)
+    if arguments.minutes is not None:
+        selection.deadline = time.time() + 60 * arguments.minutes - (time.monotonic() - started_s)
     results = slow_tests.RESULTS / selection.tier
     shutil.rmtree(results, ignore_errors=True)  # A runner that crashes must not be judged by the file of an earlier run.
     results.mkdir(parents=True)

@@ -152,15 +152,21 @@ def test_marked(): pass
 def test_weekly(): pass
 """)
 
-    def costs(tier):
-        (tmp_path / "choice").write_text(json.dumps({"group": "scripts", "selection": {"tier": tier, "slow": {"test_a.py::test_slow": 5}}}))
-        subprocess.run([sys.executable, "-m", "pytest", "--selection=choice", "--junitxml=result"],
+    def costs(tier, *options, deadline=None):
+        selection = {"tier": tier, "slow": {"test_a.py::test_slow": 5}, "deadline": deadline}
+        (tmp_path / "choice").write_text(json.dumps({"group": "scripts", "selection": selection}))
+        subprocess.run([sys.executable, "-m", "pytest", "--selection=choice", "--junitxml=result", *options],
                        cwd=tmp_path, env=os.environ | {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}, check=True)
         return {test.removeprefix("test_a.py::test_"): seconds for test, seconds in read_junit((tmp_path / "result").read_text()).cpu_s.items()}
 
     quick = costs("quick")
     assert list(quick) == ["first", "second"] and min(quick.values()) >= 0.05
     assert list(costs("extended")) == ["slow", "marked"]
+    assert None not in costs("extended", deadline=2 ** 40).values()
+    assert costs("extended", deadline=1) == {"slow": None, "marked": None}
+    late = run_tests.summary([Outcome(1), read_junit((tmp_path / "result").read_text())])[0]
+    assert late.splitlines()[-1] == "1 passed, 0 failed, 0 skipped, 2 not run because the time of --minutes was up"
+    assert None not in costs("extended", "--last-failed", deadline=1).values(), "a second try has to run, or the test stays red"
 
 
 def test_a_few_failed_ones_that_measure_are_tried_again_and_named():
@@ -240,11 +246,11 @@ def test_the_last_lines_name_the_command_for_the_rest(tier):
 def test_ci_fails_if_either_tier_does(tmp_path, codes, status, calls):
     shutil.copytree(run_tests.ROOT / ".ci", tmp_path / ".ci")
     (tmp_path / "scripts").mkdir()
-    (tmp_path / "scripts/test").write_text(f'#!/bin/bash\necho test "$@"\ncodes=({codes})\nexit ${{codes[$#]}}\n')
+    (tmp_path / "scripts/test").write_text(f'#!/bin/bash\necho test "$@"\ncodes=({codes})\nexit ${{codes[$# > 0]}}\n')
     (tmp_path / "scripts/test").chmod(0o755)
     (tmp_path / "scripts/setup").symlink_to(shutil.which("true"))
     result = subprocess.run(["bash", tmp_path / ".ci/run"], capture_output=True, text=True)
-    assert (result.returncode, result.stdout.splitlines()) == (status, ["test", "test --extended"][:calls])
+    assert (result.returncode, result.stdout.splitlines()) == (status, ["test", "test --extended --minutes=72"][:calls])
 
 
 @pytest.mark.parametrize("log, shown", [

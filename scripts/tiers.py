@@ -25,6 +25,7 @@ class Group:
 TOOL, NPM_PACKAGE = ("release", "e2e_programs"), ("wasm", "installed_package")
 EVERYTHING = ("release",), ("wasm",)
 END_TO_END = "end to end"
+OUT_OF_TIME = "the time of --minutes was up"
 STYLE_TESTS = "scripts/test_tidy.py::test_the_tree"
 # These tests start the suites of this repository, or install the whole build.
 NEED_EVERYTHING = (
@@ -82,6 +83,7 @@ class Selection:
     edited: list[str] = field(default_factory=list)  # These patterns match the tests whose own file changed.
     nearby: list[str] = field(default_factory=list)  # These patterns match the tests of the folders that changed.
     added: list[str] = field(default_factory=list)  # These nearby tests run although they're slow.
+    deadline: float | None = None  # No Python test starts after this time, in seconds since the epoch.
 
     def groups(self) -> list[Group]:
         wanted = {"quick": lambda group: group.is_quick, "weekly": lambda group: group.runner == PYTHON,
