@@ -60,6 +60,8 @@ std::set<std::string> differing_code(const fs::path& first_root, const Manifest&
   std::erase_if(paths, [&](const std::string& path) {
     // An incremental build may still have the objects and programs of other commits.
     if ((is_object_or_archive(path) || is_cargo_output(path)) && !second.contains(path)) return true;
+    // Two clones of a dependency have different indexes and logs. If the dependency has changed, its files show that.
+    if (("/" + path).contains("/.git/")) return true;
     return is_bookkeeping(path, (first.contains(path) ? first : second).at(path)) ||
            is_equal_for_its_language(path, first_root, second_root);
   });

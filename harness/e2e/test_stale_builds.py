@@ -24,9 +24,9 @@ def test_an_upgraded_generator_is_not_blamed_on_the_change(theirs: Any, upgraded
     assert "out of date: a clean build has another out" in result.err
 
 
-@pytest.mark.parametrize("record", ["build.log", "node_modules/.package-lock.json"])
+@pytest.mark.parametrize("record", ["build.log", "node_modules/.package-lock.json", "dependency/.git/index"])
 def test_a_real_slowdown_is_measured_once(theirs: Any, record: str) -> None:
-    commit(theirs, metric_project("cat out", f"cp number out; mkdir -p node_modules; echo $$ > {record}") | {"number": "100"})
+    commit(theirs, metric_project("cat out", f"cp number out; mkdir -p node_modules dependency/.git; echo $$ > {record}") | {"number": "100"})
     commit(theirs, {"number": "300"})
     assert REBUILDING not in gate(theirs, 1).err, "this command has built both versions"
     result = gate(theirs, 1)
