@@ -294,7 +294,8 @@ command = "sh web/suite.sh"
     linked.commit("its module changes")
     _, rows = gate(linked)
     assert {name: why_skipped(row) for name, row in rows.items()} == {
-        "BM_parse/100": "unchanged code", "BM_parse/1000": "unchanged code", "BM_print": "unchanged code", "web": None}
+        "BM_parse/100": "unchanged code", "BM_parse/1000": "unchanged code", "BM_print": "unchanged code", "web": None,
+        "web/code.wasm/size": None, "web/code.wasm/gzip": None}
 
 
 ALL = "3 of 3 benchmarks run unchanged code\n"
