@@ -248,6 +248,8 @@ def test_go_runs_as_webassembly(theirs):
     add(theirs, {"go.mod": "module example.org/shop\n\ngo 1.27\n",
                  "shop_test.go": 'package shop\nimport "testing"\nfunc BenchmarkTotal(b *testing.B) { for b.Loop() {} }\n',
                  "bench.toml": 'schema = 1\n[[suite]]\nname = "wasm"\nkind = "go"\ncommand = "env GOOS=js GOARCH=wasm go test ."\n'})
+    listed = theirs.call("list")  # Go's listing runs each benchmark.
+    assert listed.code == 0 and "BenchmarkTotal" in listed.out, listed.out + listed.err
     ran = theirs.call("run", "--processes", "1", "--json")
     assert {(row["benchmark"], row["lane"]) for row in ran.json["results"]} == {("BenchmarkTotal", "node")}, ran.err
 
