@@ -245,9 +245,10 @@ def test_init_says_if_the_webassembly_half_is_not_measured(theirs):
 def test_go_runs_as_webassembly(theirs):
     root = subprocess.run(["go", "env", "GOROOT"], capture_output=True, text=True, check=True).stdout.strip()
     theirs.environment["PATH"] += f":{root}/lib/wasm"
+    # The first `go test` compiles Go's own library for WebAssembly, which takes over the default limit on a busy machine.
     add(theirs, {"go.mod": "module example.org/shop\n\ngo 1.27\n",
                  "shop_test.go": 'package shop\nimport "testing"\nfunc BenchmarkTotal(b *testing.B) { for b.Loop() {} }\n',
-                 "bench.toml": 'schema = 1\n[[suite]]\nname = "wasm"\nkind = "go"\ncommand = "env GOOS=js GOARCH=wasm go test ."\n'})
+                 "bench.toml": 'schema = 1\n[[suite]]\nname = "wasm"\nkind = "go"\ncommand = "env GOOS=js GOARCH=wasm go test ."\nlimit = "20m"\n'})
     listed = theirs.call("list")  # Go's listing runs each benchmark.
     assert listed.code == 0 and "BenchmarkTotal" in listed.out, listed.out + listed.err
     ran = theirs.call("run", "--processes", "1", "--json")

@@ -98,7 +98,7 @@ echo '{{"benchmarks": [{{"name": "serve", "iterations": 100000000, "cpu_time": T
 def test_the_error_of_a_go_benchmark_is_quoted(theirs):
     theirs.write(go_dot_mod="module example.org/a\n",
                  a_test_dot_go='package a\nimport "testing"\nfunc BenchmarkA(b *testing.B) { b.Log("hello"); b.Fatal("no such table") }\n')
-    result = theirs.call("list", "--kind", "go", "--suite", "go test .")
+    result = theirs.call("list", "--kind", "go", "--suite", "go test .", "--timeout", "20m")  # Go's cache may be empty.
     assert result.code == 5 and "a_test.go:3: no such table" in result.err, result.err
 
 
