@@ -30,7 +30,9 @@ jobs:
             const marker = '<!-- swarmperf:gate -->';
             const run = context.payload.workflow_run;
             const kept = await github.rest.actions.listWorkflowRunArtifacts({ ...context.repo, run_id: run.id, per_page: 100 });
-            const artefacts = kept.data.artifacts.filter(({ name }) => name.startsWith('performance'));
+            // A repeated job leaves a second artefact of the same name, and only the newest is downloaded.
+            const isNewest = (one, _, all) => !all.some((other) => other.name === one.name && other.id > one.id);
+            const artefacts = kept.data.artifacts.filter(({ name }) => name.startsWith('performance')).filter(isNewest);
             const read = (folder) => {
               const file = `${folder}/comment.md`;
               const isFile = fs.lstatSync(folder, { throwIfNoEntry: false })?.isDirectory() && fs.lstatSync(file, { throwIfNoEntry: false })?.isFile();
@@ -50,7 +52,11 @@ jobs:
             const verdicts = artefacts.length ? artefacts.map(verdictOf) : [verdictOf()];
             // GitHub limits a comment's length, and each verdict begins with its headline.
             const fits = verdicts.join('').length <= 65300;
-            const body = marker + verdicts.map((text) => (fits ? text : `${text.split('\n').slice(0, 5).join('\n').slice(0, 600)}\n`)).join('');
+            // Each further project of a repository has a workflow of its own, and so a comment of its own.
+            const isFurther = run.name !== 'performance';
+            const start = isFurther ? `<!-- swarmperf:gate ${run.workflow_id} -->` : marker;
+            const project = isFurther ? `\n## ${run.name.replace(/[^\w./ -]/g, '-')}\n` : '';
+            const body = start + project + verdicts.map((text) => (fits ? text : `${text.split('\n').slice(0, 5).join('\n').slice(0, 600)}\n`)).join('');
 
             const pulls = await github.rest.pulls.list({
               ...context.repo, state: 'open', head: `${run.head_repository.owner.login}:${run.head_branch}`,
@@ -60,6 +66,6 @@ jobs:
 
             const where = { ...context.repo, issue_number: pull.number };
             const comments = await github.paginate(github.rest.issues.listComments, where);
-            const mine = comments.find((comment) => comment.user.type === 'Bot' && comment.body.startsWith(marker));
+            const mine = comments.find((comment) => comment.user.type === 'Bot' && comment.body.startsWith(start));
             if (mine) await github.rest.issues.updateComment({ ...context.repo, comment_id: mine.id, body });
             else await github.rest.issues.createComment({ ...where, body });

@@ -263,7 +263,7 @@ def test_a_server_without_https_only_costs_the_reports_links(project, tmp_path):
 
 
 COMMENTER = """
-const run = {id: 1, html_url: 'https://example.org/run', head_sha: 'abcdef0123456789', head_branch: 'b', head_repository: {owner: {login: 'a'}}};
+const run = {id: 1, name: 'performance', html_url: 'https://example.org/run', head_sha: 'abcdef0123456789', head_branch: 'b', head_repository: {owner: {login: 'a'}}};
 const context = {repo: {}, payload: {workflow_run: run}};
 const github = {paginate: async () => [{id: 7, user: {type: 'Bot'}, body: '<!-- swarmperf:gate -->\\n### Gate passed'}], rest: {
   actions: {listWorkflowRunArtifacts: async () => ({data: {artifacts: []}})},
@@ -311,6 +311,36 @@ def test_the_comment_has_the_verdict_of_each_of_the_actions_folders(tmp_path, fo
     body = subprocess.run(["node", "-e", script], cwd=tmp_path, capture_output=True, text=True, check=True).stdout
     assert body.startswith(MARKER) and body.count(MARKER.strip()) == 1 and "No verdict" not in body
     assert all(f"Verdict of {name}" in body and f"/artifacts/{number}" in body for number, name in enumerate(folders, 1))
+
+
+def comments_after(tmp_path, runs):
+    """Each run has the name of its workflow, the numbers of its artefacts, and the verdict in the newest one."""
+    if not shutil.which("node"):
+        pytest.skip("not installed: node")
+    (tmp_path / "performance").mkdir()
+    script = f"""{COMMENTER}const comments = [];
+github.paginate = async () => comments;
+github.rest.issues = {{createComment: async ({{body}}) => comments.push({{id: comments.length, user: {{type: 'Bot'}}, body}}),
+                      updateComment: async ({{comment_id, body}}) => comments[comment_id].body = body}};
+(async () => {{
+  for (const [name, ids, verdict] of {json.dumps(runs)}) {{
+    Object.assign(run, {{name, workflow_id: name.length}});
+    github.rest.actions.listWorkflowRunArtifacts = async () => ({{data: {{artifacts: ids.map((id) => ({{id, name: 'performance'}}))}}}});
+    require('fs').writeFileSync('performance/comment.md', {json.dumps(MARKER)} + verdict);
+    await (async () => {{ {steps(workflow("comment.yml"))[1]["with"]["script"]} }})();
+  }}
+  console.log(JSON.stringify(comments.map((comment) => comment.body)));
+}})();"""
+    return json.loads(subprocess.run(["node", "-e", script], cwd=tmp_path, capture_output=True, text=True, check=True).stdout)
+
+
+def test_a_repeated_job_has_its_own_verdict(tmp_path):
+    assert comments_after(tmp_path, [["performance", [1], "first"], ["performance", [2, 1], "second"]]) == [MARKER + "second"]
+
+
+def test_each_project_has_its_own_comment(tmp_path):
+    web, api = comments_after(tmp_path, [["performance of web", [1], "old"], ["performance", [2], "red"], ["performance of web", [3], "green"]])
+    assert api == MARKER + "red" and web.endswith("## performance of web\n\ngreen")
 
 
 def test_the_workflow_that_runs_the_pull_request_has_nothing_to_lose():
