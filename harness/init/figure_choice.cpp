@@ -316,7 +316,7 @@ std::string reason_for(Omission omission) {
     case Omission::no_unit:
       return "it's neither a time nor a rate";
     case Omission::other_form:
-      return "it's another form of a figure in its line";
+      return "it repeats another figure";
     case Omission::count:
       return "it's a number of repetitions";
     case Omission::spread:

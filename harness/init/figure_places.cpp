@@ -169,6 +169,9 @@ class PlaceFinder {
     const bool is_alone = std::ranges::count_if(all, is_taken) == (is_taken(one) ? 1 : 0);
     if (!tokens[one.token].column.empty())
       return is_alone && !row.empty() ? row : joined_name(row, without_unit(one.label));
+    // The name may follow the results, as in "read: 1.2 ms, write: 3.4 ms case: small".
+    if (const std::string start = all[0].label + ": "; !is_alone && row.starts_with(start) && !one.label.empty())
+      return joined_name(row.substr(start.size()), one.label);
     // The first label ends the row's name, as in "small: encode=1.2ms decode=3.4ms".
     const std::string &first_label = all[0].label, ending = ": " + first_label;
     const bool has_first_label = !first_label.empty() && row.ends_with(ending);
@@ -307,6 +310,21 @@ class PlaceFinder {
   std::map<std::string, std::size_t> loose_counts_;  // how many lines have each pattern with all wildcards
 };
 
+// Returns "parse" for "Summary/parse #2".
+std::string own_label_of(const std::string& name) {
+  const std::string label = name.substr(name.rfind('/') + 1);
+  return label.substr(0, label.rfind(" #"));
+}
+
+// A summary repeats a figure: it has the same label, and the same three or more digits in each run.
+bool repeats(const FoundFigure& later, const AlignedToken& later_values, const FoundFigure& earlier,
+             const AlignedToken& earlier_values) {
+  constexpr double least_steps = 100;
+  return earlier.omission == Omission::none && !later_values.is_stable && later_values.plain == earlier_values.plain &&
+         later_values.fast == earlier_values.fast && later.reading.value >= least_steps * later.reading.step &&
+         own_label_of(later.figure.name) == own_label_of(earlier.figure.name);
+}
+
 // The figures come first, so that a number that's left out doesn't take a name from them.
 void make_figure_names_unique(std::vector<FoundFigure>& all) {
   std::set<std::string> names;
@@ -334,12 +352,18 @@ std::vector<FoundFigure> find_figures(std::span<const ScriptOutput> runs, bool t
   const PlaceFinder finder(aligned, candidates);
   std::vector<FoundFigure> all;
   std::vector<std::size_t> lines;
+  std::vector<AlignedToken> values;
   for (const FigureCandidate& one : candidates) {
     const bool is_sample = std::ranges::any_of(candidates, [&](const FigureCandidate& other) {
       return other.line == one.line && std::ranges::count(other.further_samples, one.token) > 0;
     });
     if (is_sample) continue;
-    all.push_back(finder.describe(one));
+    FoundFigure found = finder.describe(one);
+    values.push_back(aligned.tokens[one.line][one.token]);
+    for (std::size_t i = 0; i < all.size() && found.omission == Omission::none; ++i) {
+      if (repeats(found, values.back(), all[i], values[i])) found.omission = Omission::other_form;
+    }
+    all.push_back(std::move(found));
     lines.push_back(one.line);
   }
   make_figure_names_unique(all);

@@ -100,6 +100,22 @@ TEST(FiguresByUnits, AreNamedByTheirHeadings) {
   EXPECT_EQ(figures_by_units("limit 2 s\nparse: 12.00 ms (budget 20 ms)\nTime saved: 3.0 ms"), "parse [ms]");
 }
 
+TEST(FiguresByUnits, AreNamedByTheirRowAndTheirOwnLabel) {
+  EXPECT_EQ(figures_by_units("read: 1.25us, write: 2.25us case: small\nread: 8.25us, write: 9.25us case: large\n"),
+            "small/read [us]; small/write [us]; large/read [us]; large/write [us]");
+}
+
+TEST(FiguresByClock, AreOnlyTakenOnce) {
+  EXPECT_EQ(figures_of("parse: 12.4 ms\nscan: 12.4 ms\nSummary\nparse took 12.4 ms\n",
+                       "parse: 125.1 ms\nscan: 125.1 ms\nSummary\nparse took 125.1 ms\n"),
+            "parse [ms]; scan [ms]");
+}
+
+TEST(FiguresByUnits, TakeTheUnitOfTheNearestHeader) {
+  EXPECT_EQ(figures_by_units("name,MB/s\npack,912.4\nsort,n/a\nscan,80.5\nname,nanoseconds\ncheck,31.5\n"),
+            "pack [MB/s]+; scan [MB/s]+; check [nanoseconds]");
+}
+
 TEST(FigurePlaces, SurviveNewColumnsSectionsAndCounts) {
   const std::string table = "case  json (ms)  ours (ms)\nencode  12.5  3.5\n";
   EXPECT_EQ(read_later(table, table, "case  other (ms)  ours (us)  json (ms)\nencode  1.5  4500.0  13.5\n"),

@@ -86,11 +86,22 @@ bool LinePattern::is_named_number(std::size_t token) const {
   return !is_rank && !is_size_in_brackets;
 }
 
+// The words between several results are their labels, so they aren't part of the row's name. Nor is the key in
+// "case: small".
+std::size_t LinePattern::trailing_name_begin() const {
+  const auto last = std::ranges::find_last(is_result_, true);
+  const std::size_t begin = last.empty() ? 0 : size() - last.size() + 1;
+  const bool has_key =
+      std::ranges::count(is_result_, true) > 1 && begin + 3 == size() && line_->tokens[begin + 1].text == ":";
+  return has_key ? begin + 2 : begin;
+}
+
 std::string LinePattern::row_name(std::size_t end) const {
   const std::vector<OutputToken>& tokens = line_->tokens;
   std::string name;
   std::size_t name_at_separator = 0;
   bool is_over = false;
+  const std::size_t trailing_name = end == size() ? trailing_name_begin() : size();
   for (std::size_t i = 0; i < end; ++i) {
     if (tokens[i].starts_cell || (i > 0 && tokens[i - 1].text == ":" && tokens[i].follows_space))
       name_at_separator = is_over ? 0 : name.size();
@@ -98,7 +109,7 @@ std::string LinePattern::row_name(std::size_t end) const {
     const bool begins_details = (tokens[i].number && !is_literal(i)) || tokens[i].text == "+" || tokens[i].text == "±";
     if (!is_over && name_at_separator > 0 && begins_details && i < label_end_) name.resize(name_at_separator);
     is_over = is_over || (name_at_separator > 0 && begins_details) || i >= label_end_;
-    const bool is_needed = is_literal(i) && (is_number_like(tokens[i]) || end == size()) && !is_result_[i];
+    const bool is_needed = is_literal(i) && (is_number_like(tokens[i]) || i >= trailing_name) && !is_result_[i];
     if (is_over ? is_needed : is_literal(i) || is_named_number(i))
       name += (tokens[i].follows_space || is_over ? " " : "") + tokens[i].text;
   }

@@ -37,6 +37,8 @@ class LinePattern {
   std::string row_name(std::size_t end) const;
 
  private:
+  std::size_t trailing_name_begin() const;
+
   const harness::OutputLine* line_;
   const std::vector<AlignedToken>* aligned_;
   std::vector<std::string> wildcards_;

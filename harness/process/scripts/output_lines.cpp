@@ -4,6 +4,7 @@
 #include <cctype>
 #include <cmath>
 #include <iterator>
+#include <ranges>
 #include <sstream>
 #include <utility>
 
@@ -106,7 +107,7 @@ class TableReader {
   std::vector<OutputToken> read(const std::string& line) {
     std::vector<std::string> cells = cells_of(line);
     const bool has_number = std::ranges::any_of(cells, is_number_cell);
-    const bool continues_table = is_in_table_ && fit_to(titles_, cells);
+    const bool continues_table = is_in_table_ && fit_to(titles_, cells) && (has_number || !is_next_header(cells));
     // Titles may be numbers, too, such as the sizes of inputs. A ruler or an empty corner shows that.
     const bool may_be_row = has_number && !(cells[0].empty() && !continues_table);
     if (may_be_row && !continues_table && is_header(previous_) && fit_to(previous_, cells)) titles_ = previous_;
@@ -135,6 +136,15 @@ class TableReader {
   static bool fit_to(const std::vector<std::string>& titles, const std::vector<std::string>& cells) {
     if (titles.empty() || cells.empty()) return false;
     return cells.size() == titles.size() || (cells.size() == titles.size() + 1 && is_number_cell(cells[1]));
+  }
+
+  // A row without numbers may only lack its results. But if it has a unit below one of the titles' units, it's a
+  // header.
+  bool is_next_header(const std::vector<std::string>& cells) const {
+    const auto has_unit = [](const std::string& title) { return !unit_in_title(title).empty(); };
+    return std::ranges::any_of(std::views::zip(titles_, cells), [&](const auto& column) {
+      return has_unit(std::get<0>(column)) && has_unit(std::get<1>(column));
+    });
   }
 
   bool is_header(const std::vector<std::string>& cells) const {
