@@ -296,23 +296,30 @@ std::vector<Finding> ImpactAnalysis::leave_out(std::vector<Task>& tasks, CodeCom
 }
 
 void ImpactAnalysis::survey(std::span<const Task> tasks, Tools& tools, std::size_t max_cores) {
-  const auto only_lacks_files = [&](const Task& task) {
+  const auto only_lacks_trial = [&](const Task& task) {
     const CodeImpact& impact = reached_.at(key_of(task));
-    return impact.is_unchanged && impact.missing_trial == MissingTrial::of_either_version;
+    return impact.is_unchanged && impact.missing_trial != MissingTrial::none;
   };
-  if (!code_ || std::ranges::none_of(tasks, only_lacks_files)) return;
+  if (!code_ || std::ranges::none_of(tasks, only_lacks_trial)) return;
   Survey survey(*code_->footprints()[0], *code_->footprints()[1], tasks);
+  const auto needs_only_survey = [&](const Task& task) {
+    if (!only_lacks_trial(task)) return false;
+    const bool only_lacks_files = reached_.at(key_of(task)).missing_trial == MissingTrial::of_either_version;
+    return survey.runs_equal_scripts(task) || (only_lacks_files && survey.replaces_trial(task));
+  };
   std::vector<const Task*> surveyed, unseen;
   for (const Task& task : tasks) {
-    if (!only_lacks_files(task) || !survey.replaces_trial(task)) continue;
+    if (!needs_only_survey(task)) continue;
     surveyed.push_back(&task);
-    if (!survey.has_seen(task)) unseen.push_back(&task);
+    if (survey.runs_equal_scripts(task) || !survey.has_seen(task)) unseen.push_back(&task);
   }
   survey.run(unseen, std::min(tools.launcher.untimed_places().size(), max_cores), tools.listener);
   for (const Task* task : unseen) reached_.at(key_of(*task)) = code_->of(*task);
   for (const Task* task : surveyed) {
-    if (only_lacks_files(*task) && survey.has_seen(*task))
-      reached_.at(key_of(*task)).missing_trial = MissingTrial::none;
+    if (!needs_only_survey(*task) || !survey.has_seen(*task)) continue;
+    CodeImpact& impact = reached_.at(key_of(*task));
+    impact.missing_trial = MissingTrial::none;
+    if (survey.runs_equal_scripts(*task)) impact.loads_changed_functions = false;
   }
 }
 

@@ -24,12 +24,13 @@ bool is_installed_package(const std::string& file) {
   return contains_any_of(file, {"node_modules/", "site-packages/"});
 }
 
-// A script may get the text of a source by listing a folder, by reflection, or by a name that it doesn't import.
-bool may_read_sources(const std::string& text) {
-  if (contains_any_of(text, {"readdir", "listdir", "scandir", "iterdir", "glob(", "globSync", "walk(", "getsource",
-                             "open(__file__", "Path(__file__).read", "require.resolve", "?raw"}))
+}  // namespace
+
+bool may_read_sources(const std::string& script) {
+  if (contains_any_of(script, {"readdir", "listdir", "scandir", "iterdir", "glob(", "globSync", "walk(", "getsource",
+                               "open(__file__", "Path(__file__).read", "require.resolve", "?raw"}))
     return true;
-  std::istringstream lines(text);
+  std::istringstream lines(script);
   for (std::string line; std::getline(lines, line);) {
     const bool names_source = contains_any_of(line, {".py'", ".py\"", "js'", "js\"", "js`", ".ts'", ".ts\"", ".ts`"});
     const bool is_import = contains_any_of(line, {"import ", "import(", "from '", "from \"", "require("});
@@ -37,8 +38,6 @@ bool may_read_sources(const std::string& text) {
   }
   return false;
 }
-
-}  // namespace
 
 ScriptComments::ScriptComments(const SuiteSpec& suite, std::string root, const std::set<std::string>& touched)
     : root_(std::move(root)) {

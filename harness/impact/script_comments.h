@@ -11,6 +11,9 @@
 
 namespace harness {
 
+// A script may get the text of a source by listing a folder, by reflection, or by a name that it doesn't import.
+bool may_read_sources(const std::string& script);
+
 class ScriptComments {
  public:
   // `touched` has the files that the suite was seen to use, relative to the version's `root`.

@@ -12,6 +12,7 @@
 #include "harness/builds/committed_programs.h"
 #include "harness/git/artefacts.h"
 #include "harness/git/git.h"
+#include "harness/impact/script_comments.h"
 #include "harness/impact/wasm_host_modules.h"
 #include "harness/layouts/layouts.h"
 #include "harness/process/language.h"
@@ -325,6 +326,11 @@ bool SuiteFiles::may_run_package_scripts(const SuiteSpec& suite) {
 
 bool SuiteFiles::names_package(const std::string& file) {
   return is_own_script(file) && has_substring(text_of(file), "package.json");
+}
+
+bool SuiteFiles::names_sources(const std::string& file) {
+  const bool is_settings = fs::path(file).filename().string().contains(".config.");  // They name the benchmarks' files.
+  return is_own_script(file) && !is_settings && may_read_sources(text_of(file));
 }
 
 bool SuiteFiles::reads_text(const std::string& file) {

@@ -42,6 +42,8 @@ class SuiteFiles {
   // Whether the file is one of the project's own scripts (not a package's), and may read files as text. If so, comments
   // in those files count as changes.
   bool reads_text(const std::string& file);
+  // Whether the file is one of the project's own scripts, and may pass the name of a source to a package.
+  bool names_sources(const std::string& file);
   const std::string& folder() const { return folder_; }
   // Whether a script suite may load this module for all of its benchmarks.
   bool may_host_load(const SuiteSpec& suite, const std::string& module);

@@ -10,7 +10,9 @@
 #include "harness/impact/suite_files.h"
 #include "harness/impact/touched_files.h"
 #include "harness/process/starting/started_program.h"
+#include "harness/source/comments.h"
 #include "harness/source/file_kinds.h"
+#include "harness/support/script_files.h"
 #include "harness/support/whole_file.h"
 #include "harness/text/step_listener.h"
 
@@ -30,10 +32,35 @@ std::string program_in(const Footprints& version, const SuiteSpec& suite) {
   return program.lexically_normal().lexically_relative(version.folders().root);
 }
 
+ScriptChange script_change_of(const std::string& path, const Footprints& base, const Footprints& head) {
+  if (!base.manifest().contains(path) || !head.manifest().contains(path)) return ScriptChange::other;
+  const ManifestEntry& entry = head.manifest().at(path);
+  const bool follows_sources = path.ends_with(".map") || path.ends_with(".pyc") || is_intermediate_file(path, entry);
+  if (!entry.is_tracked && follows_sources) return ScriptChange::comments;
+  const bool is_python = path.ends_with(".py");
+  if (!is_python && !is_javascript_file(path) && !is_typescript_file(path)) return ScriptChange::other;
+  const auto before = whole_file(base.folders().root + "/" + path), now = whole_file(head.folders().root + "/" + path);
+  if (!before || !now || before == now) return ScriptChange::other;  // It may differ in its mode.
+  if (!is_python)
+    return without_comment_lines(*before) == without_comment_lines(*now) ? ScriptChange::comments : ScriptChange::other;
+  if (without_hash_comments(*before, false) == without_hash_comments(*now, false)) return ScriptChange::comments;
+  return without_comments_and_docstrings(*before) == without_comments_and_docstrings(*now) ? ScriptChange::docstrings
+                                                                                           : ScriptChange::other;
+}
+
+// A project that sets long_run expects costs to come late, so it may open files late, too.
+bool expects_late_costs(const Task& task) {
+  return task.base_arm->suite.has_explicit_long_run || task.head_arm->suite.has_explicit_long_run;
+}
+
 }  // namespace
 
-Survey::Survey(Footprints& base, const Footprints& head, std::span<const Task> tasks)
-    : base_(base), differing_(differing_paths(base.manifest(), head.manifest())) {
+Survey::Survey(Footprints& base, Footprints& head, std::span<const Task> tasks)
+    : base_(base), head_(head), differing_(differing_paths(base.manifest(), head.manifest())) {
+  for (const std::string& path : differing_) {
+    if (script_change_ != ScriptChange::other)
+      script_change_ = std::max(script_change_, script_change_of(path, base, head));
+  }
   std::set<std::string> programs;
   for (const Task& task : tasks) programs.insert(program_in(head, task.head_arm->suite));
   std::vector<std::string> built;
@@ -58,20 +85,29 @@ bool Survey::replaces_trial(const Task& task) const {
   const Arm& arm = *task.base_arm;
   const std::string& source = task.base.source;
   if (arm.listing.has_sandboxed_modules && is_compiled_source(source.substr(0, source.rfind(':')))) return true;
-  // A project that sets long_run expects costs to come late, so it may open files late, too.
-  if (arm.suite.has_explicit_long_run || task.head_arm->suite.has_explicit_long_run) return false;
+  if (expects_late_costs(task)) return false;
   if (has_other_changes_ || is_whole_program(arm.suite.kind) || !language_of(arm.suite.kind).is_linked) return false;
   // A script may start a program or load a module at any time.
   const bool is_native = is_machine_code(base_.folders().root + "/" + program_in(base_, arm.suite));
   return (is_native || !has_changed_program_) && ((is_native && arm.listing.declared) || !has_changed_module_);
 }
 
+bool Survey::runs_equal_scripts(const Task& task) const {
+  const SuiteKind kind = task.base_arm->suite.kind;
+  const bool runs_scripts = !is_whole_program(kind) && !language_of(kind).is_linked && kind != SuiteKind::jmh;
+  return runs_scripts && script_change_ != ScriptChange::other && !expects_late_costs(task);
+}
+
 void Survey::run(std::span<const Task* const> tasks, std::size_t cores, Listener& listener) {
   std::vector<Footprints::TraceRequest> requests;
+  const auto add = [&](Footprints& version, const Arm* arm, const Benchmark& benchmark) {
+    auto request = std::ranges::find(requests, arm, &Footprints::TraceRequest::arm);
+    if (request == requests.end()) request = requests.insert(request, {&version, arm, {}});
+    request->benchmarks.push_back(benchmark);
+  };
   for (const Task* task : tasks) {
-    auto request = std::ranges::find(requests, task->base_arm, &Footprints::TraceRequest::arm);
-    if (request == requests.end()) request = requests.insert(request, {&base_, task->base_arm, {}});
-    request->benchmarks.push_back(task->base);
+    add(base_, task->base_arm, task->base);
+    if (script_change_ == ScriptChange::docstrings && runs_equal_scripts(*task)) add(head_, task->head_arm, task->head);
   }
   Footprints::trace_all(requests, TrialLength::brief, cores, listener,
                         [&](const std::set<std::string>& names) { announce_step(listener, survey_line(names)); });

@@ -1,7 +1,9 @@
 #include "harness/source/comments.h"
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
+#include <ranges>
 #include <regex>
 #include <set>
 #include <sstream>
@@ -15,6 +17,74 @@ namespace {
 
 bool has_any_part(std::string_view text, std::initializer_list<std::string_view> parts) {
   return std::ranges::any_of(parts, [&](std::string_view part) { return text.find(part) != std::string_view::npos; });
+}
+
+// Whether each template literal that begins in this line surely ends there. A backtick may also stand in a string, a
+// comment or a regular expression.
+bool has_only_whole_templates(std::string_view line) {
+  bool is_inside = true;
+  for (const auto range : line | std::views::split('`')) {
+    const std::string_view part(range);
+    is_inside = !is_inside;
+    if (part.find_first_of(is_inside ? "\\" : "'\"/") != part.npos) return false;
+    if (is_inside && std::ranges::count(part, '{') != std::ranges::count(part, '}')) return false;
+  }
+  return !is_inside;
+}
+
+std::string_view last_line_of(std::string_view code) { return code.substr(code.rfind('\n') + 1); }
+
+// Returns the length of the docstring that `rest` begins with, or 0. `code` is what precedes it.
+std::size_t docstring_length(std::string_view code, std::string_view rest) {
+  if (!rest.starts_with(R"(""")") || last_line_of(code).find_first_not_of(" \t") != code.npos) return 0;
+  std::string_view above = last_line_of(code.substr(0, code.find_last_not_of(" \t\r\n") + 1));
+  above.remove_prefix(std::min(above.find_first_not_of(" \t"), above.size()));
+  const auto is_start = [&](std::string_view word) { return above.starts_with(word); };
+  const bool follows_head =
+      above.ends_with(':') && std::ranges::any_of(std::array{"def ", "async def ", "class ", ")"}, is_start);
+  const std::size_t closing = rest.find(R"(""")", 3);
+  if ((!follows_head && !above.empty()) || closing == rest.npos || rest[closing - 1] == '\\') return 0;
+  return rest.substr(closing + 3).starts_with('\n') ? closing + 3 : 0;
+}
+
+// An f-string may have further strings within its braces, as f"{colours["#"]}" has.
+bool may_be_in_f_string(std::string_view line) {
+  return has_any_part(line, {"f\"", "f'"}) && std::ranges::count(line, '{') > std::ranges::count(line, '}');
+}
+
+enum class Docstrings { kept, removed };
+
+std::string code_of_script(const std::string& text, bool is_shell, Docstrings docstrings) {
+  std::string code, quote;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const std::string_view rest = std::string_view(text).substr(at);
+    const bool starts_word = code.empty() || code.back() == ' ' || code.back() == '\t' || code.back() == '\n';
+    std::size_t length = 1;
+    if (rest[0] == '\\' && !(is_shell && quote == "'")) {
+      length = 2;
+    } else if (!quote.empty()) {
+      if (rest.starts_with(quote)) length = std::exchange(quote, "").size();
+    } else if (const std::size_t docstring = docstrings == Docstrings::removed ? docstring_length(code, rest) : 0) {
+      at += docstring - 1;
+      continue;
+    } else if (rest[0] == '\'' || rest[0] == '"') {
+      length = !is_shell && rest.starts_with(std::string(3, rest[0])) ? 3 : 1;
+      quote = rest.substr(0, length);
+    } else if (is_shell ? rest.starts_with("<<") : rest[0] == '#' && may_be_in_f_string(last_line_of(code))) {
+      return code.append(rest);
+    } else if (rest[0] == '#' && (starts_word || !is_shell)) {
+      const std::string comment(rest.substr(0, rest.find('\n')));
+      at += comment.size() - 1;
+      if (has_any_part(comment, {"#!", "coding:", "coding=", "cython:", "distutils:"})) code += comment;
+      continue;
+    } else if (rest[0] == '\n') {
+      code.erase(code.find_last_not_of(" \t") + 1);
+      if (code.empty() || code.back() == '\n') continue;
+    }
+    code += rest.substr(0, length);
+    at += length - 1;
+  }
+  return code;
 }
 
 }  // namespace
@@ -37,7 +107,7 @@ std::string without_comment_lines(const std::string& text) {
     if (!is_comment || has_any_part(line, {"-environment", "@jsx", "__"})) {
       const std::size_t block = line.rfind("/*");
       const bool is_unclosed = block != std::string_view::npos && line.find("*/", block + 2) == std::string_view::npos;
-      if (is_unclosed || line.find('`') != std::string_view::npos || line.ends_with('\\'))
+      if (is_unclosed || (line.contains('`') && !has_only_whole_templates(line)) || line.ends_with('\\'))
         return code.append(all.substr(at));
       code.append(line).append("\n");
     }
@@ -47,33 +117,11 @@ std::string without_comment_lines(const std::string& text) {
 }
 
 std::string without_hash_comments(const std::string& text, bool is_shell) {
-  std::string code, quote;
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    const std::string_view rest = std::string_view(text).substr(at);
-    const bool starts_word = code.empty() || code.back() == ' ' || code.back() == '\t' || code.back() == '\n';
-    std::size_t length = 1;
-    if (rest[0] == '\\' && !(is_shell && quote == "'")) {
-      length = 2;
-    } else if (!quote.empty()) {
-      if (rest.starts_with(quote)) length = std::exchange(quote, "").size();
-    } else if (rest[0] == '\'' || rest[0] == '"') {
-      length = !is_shell && rest.starts_with(std::string(3, rest[0])) ? 3 : 1;
-      quote = rest.substr(0, length);
-    } else if (is_shell && rest.starts_with("<<")) {
-      return code.append(rest);
-    } else if (rest[0] == '#' && (starts_word || !is_shell)) {
-      const std::string comment(rest.substr(0, rest.find('\n')));
-      at += comment.size() - 1;
-      if (has_any_part(comment, {"#!", "coding:", "coding=", "cython:", "distutils:"})) code += comment;
-      continue;
-    } else if (rest[0] == '\n') {
-      code.erase(code.find_last_not_of(" \t") + 1);
-      if (code.empty() || code.back() == '\n') continue;
-    }
-    code += rest.substr(0, length);
-    at += length - 1;
-  }
-  return code;
+  return code_of_script(text, is_shell, Docstrings::kept);
+}
+
+std::string without_comments_and_docstrings(const std::string& text) {
+  return code_of_script(text, false, Docstrings::removed);
 }
 
 std::vector<std::string> lines_with_code(const std::string& path, const std::string& text) {

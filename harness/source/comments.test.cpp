@@ -39,5 +39,29 @@ TEST(HashComments, AreOnlyRemovedOutsideOfStrings) {
     EXPECT_EQ(without_hash_comments(text, true), text);
 }
 
+TEST(CommentLines, AreRemovedAfterATemplateThatEndsInItsLine) {
+  EXPECT_EQ(without_comment_lines("a(`b ${c}`);\n// d\n"), "a(`b ${c}`);\n");
+  for (const char* text : {"a(`b ${`\n// c\n`}`);\n", "a(`\\`\n// c\n`);\n", "a(/`/, `\n// c\n`);\n"})
+    EXPECT_EQ(without_comment_lines(text), text);
+}
+
+TEST(HashComments, DoNotBeginWithinAnFString) {
+  const std::string text = "s = f\"{colours[\"#\"]}\" * 1000\n";
+  EXPECT_EQ(without_hash_comments(text, false), text);
+}
+
+TEST(Docstrings, AreRemovedButOtherStringsStay) {
+  EXPECT_EQ(without_comments_and_docstrings(R"("""A shop."""
+def total(items):
+    """Adds
+    them."""
+    return sum(items)
+)"),
+            "def total(items):\n    return sum(items)\n");
+  for (const char* text : {"queries = {'a':\n    \"\"\"SELECT 1\"\"\"\n}\n", "def a():\n    \"\"\"b\"\"\".join(c)\n",
+                           "code = '''\ndef a():\n    \"\"\"b\"\"\"\n'''\n"})
+    EXPECT_EQ(without_comments_and_docstrings(text), text);
+}
+
 }  // namespace
 }  // namespace harness
