@@ -191,15 +191,24 @@ void keep_name(FoundSuite& suite, const std::string& typed) {
   }
 }
 
+std::vector<std::string> used_commands(const Options& options) {
+  const Config config = earlier_config();
+  std::vector<std::string> commands = options.build.empty() ? config.build.commands : options.build;
+  for (const SuiteSpec& suite : config.suites) commands.push_back(fmt::to_string(fmt::join(suite.command, " ")));
+  if (!options.suite.empty()) commands.push_back(options.suite);
+  return commands;
+}
+
 // The project as its folder and the options say it.
 Recipe recipe_of(const Options& options) {
+  if (options.only_ci) return recipe_for_job(used_commands(options));
   Progress progress(options.quiet);
   Search search = {.may_build = options.build.empty(),
                    .cmake_arguments = options.cmake_arguments,
                    .say = [&](const std::string& line) { progress.say(masked(line)); }};
   SharedBuild shared(search.say);
   // Otherwise, bench.toml has other commands than those that init tries.
-  if (options.build.empty() && !options.only_ci)
+  if (options.build.empty())
     search.build_shared = [&](const auto& commands, const auto& products) { return shared.run(commands, products); };
   Recipe recipe = options.suite.empty()
                       ? recipe_here(search)
@@ -209,8 +218,7 @@ Recipe recipe_of(const Options& options) {
   if (!options.build.empty()) recipe.commands = options.build;
   if (recipe.problem().empty()) shared.keep_for(recipe.commands);
   recipe.artefacts = options.artefacts;
-  if (!options.only_ci && recipe.problem().empty())
-    recipe.tests = find_project_tests(options.cmake_arguments, search.say);
+  if (recipe.problem().empty()) recipe.tests = find_project_tests(options.cmake_arguments, search.say);
   return recipe;
 }
 
@@ -326,7 +334,7 @@ std::string script_suggestions(const Recipe& recipe, const Options& options, boo
 }
 
 void tell_next(const Recipe& recipe, const Options& options) {
-  if (!recipe.sure && !options.only_ci) {
+  if (!recipe.sure) {
     if (const std::string lines = script_suggestions(recipe, options, true); !lines.empty())
       return fmt::print("\nnothing can be measured yet, but the project seems to have a benchmark script\n\nnext\n{}",
                         lines);
@@ -342,14 +350,14 @@ void tell_next(const Recipe& recipe, const Options& options) {
       if (!number.better) open.push_back(visible(number.name));
     }
   }
-  if (!open.empty() && !options.only_ci) {
+  if (!open.empty()) {
     fmt::print("in bench.toml, set `better` for {} to \"less\" or \"more\"; without it, there is no verdict\n",
                fmt::join(open, ", "));
   }
   const bool lacks_some = !recipe.left_out.empty() || std::ranges::any_of(recipe.suites, [](const FoundSuite& suite) {
     return !suite.problem.empty();
   });
-  if (lacks_some && options.suite.empty() && !options.only_ci)
+  if (lacks_some && options.suite.empty())
     fmt::print("once what was left out works, add it: swarmperf init --force{}\n", options.no_ci ? " --no-ci" : "");
   fmt::print("\nnext\n  {}swarmperf gate     after you've changed code: fail if it's slower\n", recipe.runner);
 }
@@ -427,8 +435,7 @@ Exit init(const Options& options) {
 
   const std::vector<std::string> before = unknown_to_git();
   const Recipe recipe = recipe_of(options);
-  // --only-ci works even if this build fails, because bench.toml may have other commands.
-  if (std::string obstacle = options.only_ci ? "" : recipe.problem(); !obstacle.empty()) {
+  if (std::string obstacle = recipe.problem(); !obstacle.empty()) {
     for (const std::string& part : recipe.left_out) obstacle += "\nalso found " + part;
     if (("\n" + git("submodule status --recursive", place.root).output).find("\n-") != std::string::npos)
       obstacle += "\nsome submodules are empty; fetch them: git submodule update --init --recursive";
@@ -460,9 +467,8 @@ Exit init(const Options& options) {
   } else if (!options.no_ci) {
     written.remarks.push_back(no_job_line(origin));
   }
-  const bool lacks_one = recipe.suites.empty() && !options.only_ci;  // else bench.toml may name those that init misses
-  fmt::print("found {}{}\nwrote {}\n", recipe.what, lacks_one ? ", but no benchmark" : "",
-             fmt::join(written.files, ", "));
+  if (!options.only_ci) fmt::print("found {}{}\n", recipe.what, recipe.suites.empty() ? ", but no benchmark" : "");
+  fmt::print("wrote {}\n", fmt::join(written.files, ", "));
   const std::vector<std::string> needed = no_sources(recipe, left);
   update_ignore_file(needed, needless_lines(earlier, needed));
   for (const std::string& part : recipe.left_out) fmt::print("left out: {}\n", part);
@@ -474,10 +480,14 @@ Exit init(const Options& options) {
       written.remarks.push_back(fmt::format(
           "{} is a built program, and committed; remove it from git: git rm --cached {}", artefact, quoted(artefact)));
   }
+  for (const std::string& file : written.files) {
+    if (git("check-ignore --quiet -- " + quoted(file), "").exit == 0)
+      written.remarks.push_back(
+          fmt::format("git ignores {}, but your CI needs it; add it anyway: git add --force {}", file, quoted(file)));
+  }
   written.remarks.insert(written.remarks.begin(), recipe.remarks.begin(), recipe.remarks.end());
   for (const std::string& remark : written.remarks) fmt::print("{}\n", masked(remark));
-  if (!options.only_ci && recipe.has_suite() &&
-      (!options.load.empty() || std::ranges::all_of(named_files(recipe), exists)))
+  if (recipe.has_suite() && (!options.load.empty() || std::ranges::all_of(named_files(recipe), exists)))
     check_result(recipe, options);
   tell_next(recipe, options);
   return Exit::ok;

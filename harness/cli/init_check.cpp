@@ -18,6 +18,7 @@
 #include "harness/versions/commit_version.h"
 #include "harness/versions/debug_builds.h"
 #include "harness/versions/file_footprints.h"
+#include "harness/versions/own_build_folder.h"
 
 namespace cli {
 namespace {
@@ -121,7 +122,8 @@ class CleanCheckout {
     const std::vector<Benchmark>& all = arm.listing.benchmarks;
     if (config_.build.commands.empty() || all.empty()) return false;
     if (!version_.footprints->folders().own_build.empty()) return true;  // A gate has found that out.
-    return version_.footprints->of(arm, *std::ranges::min_element(all, {}, &Benchmark::about_s)).reaches_build_folder;
+    const Benchmark& quickest = *std::ranges::min_element(all, {}, &Benchmark::about_s);
+    return needs_own_build_folder(*version_.footprints, version_.footprints->of(arm, quickest));
   }
 
   void add_wanted_data(const Arm& arm, const std::vector<std::string>& missing, std::vector<std::string>& data) {

@@ -26,6 +26,14 @@ struct Search {
       [](const std::vector<std::string>&, const std::vector<std::string>&) { return false; };
 };
 
+// The commands of an existing bench.toml: those of its build, and those of its suites.
+struct UsedCommands {
+  std::vector<std::string> lines;
+
+  // Whether any of them names one of these programs, with or without a path.
+  bool name(const std::vector<std::string>& programs) const;
+};
+
 struct Ecosystem {
   // Ecosystems with a lower rank are searched first, so their suites keep their names.
   int rank;
@@ -35,6 +43,8 @@ struct Ecosystem {
   // a task runner.
   bool is_last_resort = false;
   std::function<Recipe(Search&)> find;
+  // Returns what a CI job needs for these commands, beyond what `find` sees without building. It builds nothing.
+  std::function<Preparation(const UsedCommands&)> needs = {};
 };
 
 struct EcosystemRegistration {

@@ -1,8 +1,12 @@
 #include "harness/discovery/recipe.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <exception>
 #include <iterator>
+#include <regex>
 
 #include "harness/discovery/ecosystem.h"
 #include "harness/support/error.h"
@@ -18,6 +22,17 @@ std::vector<Ecosystem>& registered_ecosystems() {
 template <typename T>
 void append(std::vector<T>& to, const std::vector<T>& more) {
   to.insert(to.end(), more.begin(), more.end());
+}
+
+void merge_preparation(Preparation& combined, const Preparation& part) {
+  append_new(combined.packages, part.packages);
+  append_new(combined.commands, part.commands);
+  for (const SetupAction& action : part.actions) {
+    if (!std::ranges::contains(combined.actions, action)) combined.actions.push_back(action);
+  }
+  if (!combined.programs.contains(part.programs))
+    combined.programs += (combined.programs.empty() ? "" : ":") + part.programs;
+  if (combined.image.empty()) combined.image = part.image;
 }
 
 // Merges the recipe of one ecosystem into the project's recipe. A project can have several ecosystems, such as Go and
@@ -36,16 +51,8 @@ void merge_recipe(Recipe& combined, Recipe part) {
   append(combined.left_out, part.left_out);
   append(combined.remarks, part.remarks);
   append(combined.modules, part.modules);
-  append_new(combined.preparation.packages, part.preparation.packages);
-  append_new(combined.preparation.commands, part.preparation.commands);
-  for (const SetupAction& action : part.preparation.actions) {
-    if (std::ranges::count(combined.preparation.actions, action) == 0) combined.preparation.actions.push_back(action);
-  }
-  std::string& programs = combined.preparation.programs;
-  if (programs.find(part.preparation.programs) == std::string::npos)
-    programs += (programs.empty() ? "" : ":") + part.preparation.programs;
+  merge_preparation(combined.preparation, part.preparation);
   if (combined.runner.empty()) combined.runner = part.runner;
-  if (combined.preparation.image.empty()) combined.preparation.image = part.preparation.image;
 }
 
 // Turns an error into an obstacle, so that one failing ecosystem doesn't lose the results of the others.
@@ -89,6 +96,21 @@ std::string Recipe::problem() const {
     if (!suite.problem.empty()) why += "\n  " + suite.name + ": " + suite.problem;
   }
   return why;
+}
+
+bool UsedCommands::name(const std::vector<std::string>& programs) const {
+  const std::regex word(fmt::format(R"re((^|[\s/;&("'])({})($|[\s;)"']))re", fmt::join(programs, "|")));
+  return std::ranges::any_of(lines, [&](const std::string& line) { return std::regex_search(line, word); });
+}
+
+Recipe recipe_for_job(const std::vector<std::string>& commands) {
+  Recipe recipe = recipe_here({.may_build = false});
+  Preparation needed;
+  for (const Ecosystem& ecosystem : registered_ecosystems()) {
+    if (ecosystem.needs) merge_preparation(needed, ecosystem.needs({commands}));
+  }
+  if (recipe.has_build || needed == Preparation()) merge_preparation(needed, recipe.preparation);
+  return {.preparation = needed};
 }
 
 Recipe recipe_here(Search search) {

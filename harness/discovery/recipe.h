@@ -31,6 +31,8 @@ struct Preparation {
   std::string programs = {};               // folders that `commands` install into, for PATH; or ""
   std::string image = {};                  // for GitLab, whose machines have no compilers; "" for Debian
   std::vector<SetupAction> actions = {};   // GitHub's counterpart of the image
+
+  bool operator==(const Preparation&) const = default;
 };
 
 struct Recipe {
@@ -60,6 +62,8 @@ void append_new(std::vector<std::string>& to, const std::vector<std::string>& mo
 // recipe_here() returns the recipe of the project in this folder, combined from all its ecosystems (ecosystem.h).
 struct Search;
 Recipe recipe_here(Search search);
+// Returns what a CI job needs for the commands of an existing bench.toml. It builds nothing.
+Recipe recipe_for_job(const std::vector<std::string>& commands);
 
 // Returns the text of a bench.toml.
 std::string config_text(const Recipe& recipe);

@@ -185,3 +185,17 @@ def test_a_sharded_job_joins_whichever_parts_exist(theirs: Any, parts: list[str]
     script = next(step["run"] for step in steps if step.get("name") == "gate")
     subprocess.run(["bash", "-eo", "pipefail", "-c", script], cwd=theirs.folder, env=theirs.environment, check=True)
     assert [line.split()[1] for line in calls.read_text().splitlines()] == ["db"] * len(parts) + ["gate"]
+
+
+def test_init_says_if_git_ignores_its_settings(theirs: Any) -> None:
+    add(theirs, {".gitignore": "*\n!.gitignore\n!*.sh\n", "speed.sh": 'echo "load: 12.5 ms"\n'})
+    result = theirs.call("init", "--no-ci", "--suite", "sh speed.sh")
+    assert result.code == 0 and "git add --force bench.toml" in result.out, result.out + result.err
+
+
+@pytest.mark.skipif(shutil.which("uv") is not None, reason="needs a machine without uv")
+def test_a_lock_file_of_uv_does_not_need_uv(theirs: Any) -> None:
+    add(theirs, {"pyproject.toml": '[project]\nname = "shop"\nversion = "1"\n', "uv.lock": "version = 1\n", "src/shop/__init__.py": "",
+                 "speed.py": 'import shop\nprint("load: 12.5 ms")\n'})
+    result = theirs.call("init", "--no-ci", "--suite", "python3 speed.py")
+    assert result.code == 0 and "uv sync" not in result.err and "PYTHONPATH=src" in (theirs.folder / "bench.toml").read_text(), result.out + result.err

@@ -349,11 +349,14 @@ std::string with_python_environment(const std::string& command, bool expects_fig
   return own_command;
 }
 
-// Compiles the extension modules of the project's package, if it has any, and returns the command that imports them.
-std::string with_python_extensions(const std::string& command, const Search& search, Recipe& recipe) {
+// Compiles the extension modules of the project's package, if it has any, and returns the command that imports the
+// package.
+std::string with_python_package(const std::string& command, const Search& search, Recipe& recipe) {
   const std::vector<std::string> files = project_files();
-  if (!has_extensions(files)) return command;
   const PythonSetup python_setup = candidate_python_setups(files).front();
+  const std::string with_path =
+      command.contains("PYTHONPATH=") ? command : "env PYTHONPATH=" + python_setup.path + " " + command;
+  if (!has_extensions(files)) return is_python_project(files) && python_setup.path == "src" ? with_path : command;
   search.say("compiling the Python package");
   if (const std::string error = install_python_setup(python_setup); !error.empty())
     throw Error(Exit::build, fmt::format("the Python package cannot be installed: {}\nif it's built in another way: "
@@ -365,8 +368,7 @@ std::string with_python_extensions(const std::string& command, const Search& sea
   recipe.runner = python_runner();
   recipe.remarks = remarks_on_extensions(files);
   recipe.has_build = true;
-  return command.find("PYTHONPATH=") == std::string::npos ? "env PYTHONPATH=" + python_setup.path + " " + command
-                                                          : command;
+  return with_path;
 }
 
 }  // namespace
@@ -441,7 +443,7 @@ Recipe recipe_for_command(const std::string& given, const std::vector<std::strin
   }
   if (build.empty() && !is_build_product && runs_python(words)) {
     std::string python_command = with_python_environment(command, kind != SuiteKind::command, search, recipe, trial);
-    if (python_command.empty()) python_command = with_python_extensions(command, search, recipe);
+    if (python_command.empty()) python_command = with_python_package(command, search, recipe);
     recipe.suites[0].command = python_command;
   }
   recipe.sure = true;

@@ -30,6 +30,7 @@
 #include "harness/support/whole_file.h"
 #include "harness/text/step_listener.h"
 #include "harness/versions/file_footprints.h"
+#include "harness/versions/own_build_folder.h"
 #include "harness/versions/python_environments.h"
 
 namespace harness {
@@ -237,18 +238,6 @@ class IsolationCheck {
     return manifest_.contains(project_path) && ends_with_any(project_path, {".py", ".so"});
   }
 
-  // Bazel, for example, builds outside of the checkout, in a folder that depends on the checkout's path.
-  bool follows_link_to_build(const Footprint& footprint) const {
-    return std::ranges::any_of(footprint.probed, [&](const std::string& path) {
-      const auto found = manifest_.find(path);
-      if (found == manifest_.end() || found->second.is_tracked || found->second.type != ManifestEntry::Type::link)
-        return false;
-      std::error_code ignored;
-      const fs::path target = fs::canonical(version_root_ + "/" + path, ignored);
-      return fs::is_directory(target, ignored) && !lies_in(version_root_, target);
-    });
-  }
-
   void check_build_folder(const std::string& name, const Footprint& footprint) const {
     if (!version_.footprints->folders().own_build.empty()) {
       if (!footprint.reaches_build_folder) return;
@@ -257,16 +246,12 @@ class IsolationCheck {
                               "keeps outside of the checkout, such as a cache with absolute paths, and try again",
                               name, checkout_.label));
     }
-    const bool has_built_files = std::ranges::any_of(manifest_, [](const auto& file) {
-      return !file.second.is_tracked && file.second.type != ManifestEntry::Type::folder;
-    });
-    const bool uses_build_folder = footprint.reaches_build_folder || follows_link_to_build(footprint);
-    if (!uses_build_folder && !(footprint.has_timed_out && has_built_files)) return;
+    if (!needs_own_build_folder(*version_.footprints, footprint)) return;
     remember_separate_folders(repository_);
-    throw NeedsSeparateFolders(
-        fmt::format("{} {} the build folder, so each version is now built in a folder of its own; to skip the first "
-                    "attempt in CI, add separate_folders = true to [build] in bench.toml",
-                    name, uses_build_folder ? "uses" : "runs too long to see whether it uses"));
+    throw NeedsSeparateFolders(fmt::format(
+        "{} {} the build folder, so each version is now built in a folder of its own; to skip the first "
+        "attempt in CI, add separate_folders = true to [build] in bench.toml",
+        name, uses_build_folder(*version_.footprints, footprint) ? "uses" : "runs too long to see whether it uses"));
   }
 
   std::vector<ForeignFile> foreign_files(const Footprint& footprint) {

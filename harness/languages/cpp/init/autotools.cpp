@@ -47,13 +47,15 @@ std::vector<std::string> extra_target_commands(const std::vector<std::string>& f
   return commands;
 }
 
+Preparation autotools() { return {.packages = {"g++", "make", "autoconf", "automake", "libtool", "pkgconf", "lld"}}; }
+
 Recipe find(Search& search) {
   const std::vector<std::string> files = project_files();
   const auto has = [&](const char* name) { return std::binary_search(files.begin(), files.end(), name); };
   if (!has("configure.ac") && !has("configure.in")) return {};
   Recipe recipe;
   recipe.what = "a project with a configure script";
-  recipe.preparation.packages = {"g++", "make", "autoconf", "automake", "libtool", "pkgconf", "lld"};
+  recipe.preparation = autotools();
   if (!search.may_build) return {};
   if (!has("configure")) recipe.commands = {"test -x configure || autoreconf --force --install"};
   search.say("configuring this project");
@@ -91,7 +93,11 @@ Recipe find(Search& search) {
   return recipe;
 }
 
-ECOSYSTEM({.rank = 14, .builds_native = true, .find = find});
+Preparation needs(const UsedCommands& commands) {
+  return commands.name({"autoreconf", "configure"}) ? autotools() : Preparation();
+}
+
+ECOSYSTEM({.rank = 14, .builds_native = true, .find = find, .needs = needs});
 
 }  // namespace
 }  // namespace setup::autotools_ecosystem

@@ -128,7 +128,14 @@ Recipe find(Search& search) {
   return recipe;
 }
 
-ECOSYSTEM({.rank = 10, .builds_native = true, .find = find});
+Preparation needs(const UsedCommands& commands) {
+  if (!commands.name({"cmake"})) return {};
+  Preparation job = {.packages = cmake_build_packages};
+  for (const std::string& line : commands.lines) append_new(job.packages, packages_for_configure_command(line));
+  return job;
+}
+
+ECOSYSTEM({.rank = 10, .builds_native = true, .find = find, .needs = needs});
 
 }  // namespace
 }  // namespace setup::cmake_ecosystem

@@ -339,6 +339,27 @@ CMakeSuites find_cmake_suites(const CMakeRequest& first, Search& search) {
   return found;
 }
 
+std::vector<std::string> packages_for_configure_command(const std::string& command) {
+  const std::vector<std::string> words = split_arguments(command);
+  if (!command.starts_with("cmake ") || !std::ranges::contains(words, "-B")) return {};
+  const TemporaryFolder build;
+  CMakeRequest request = {".", build.path, {}};
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    if (words[i] == "-S" && i + 1 < words.size()) {
+      request.source = words[++i];
+    } else if (words[i] == "-B") {
+      ++i;
+    } else {
+      request.arguments.push_back(words[i]);
+    }
+  }
+  const CMakeProject project = query_cmake(request);
+  CMakeSuites found;
+  found.packages = packages_of(project);
+  add_unpackaged(project, found);
+  return found.packages;
+}
+
 std::vector<std::string> cmake_projects_below(const std::string& root) {
   static const std::regex project(R"((^|\n)\s*project\s*\()", std::regex::icase);
   std::vector<fs::path> folders;

@@ -39,4 +39,7 @@ CMakeSuites find_cmake_suites(const CMakeRequest& first, Search& search);
 // be a subdirectory of the enclosing one.
 std::vector<std::string> cmake_projects_below(const std::string& root);
 
+// Configures a temporary folder as the command would, and returns the Debian packages that this uses.
+std::vector<std::string> packages_for_configure_command(const std::string& command);
+
 }  // namespace setup

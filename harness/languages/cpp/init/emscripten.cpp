@@ -275,7 +275,14 @@ Recipe find(Search& search) {
   return {.what = recipe.what, .suites = recipe.suites, .left_out = {remark}, .has_build = false};
 }
 
-ECOSYSTEM({.rank = 1000, .find = find});
+Preparation needs(const UsedCommands& commands) {
+  // A script or a Makefile may start Emscripten, so only a plain CMake build rules it out.
+  const bool is_native_cmake = commands.name({"cmake"}) && !commands.name({"emcmake", "sh", "bash", "make", "run"});
+  const bool may_use_it = !is_native_cmake && is_installed("emcc") && !files_naming_emscripten().empty();
+  return may_use_it ? emsdk_preparation() : Preparation();
+}
+
+ECOSYSTEM({.rank = 1000, .find = find, .needs = needs});
 
 }  // namespace
 }  // namespace emscripten_ecosystem

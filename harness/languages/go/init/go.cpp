@@ -177,7 +177,9 @@ Recipe find(Search& search) {
   return recipe;
 }
 
-ECOSYSTEM({.rank = 20, .find = find});
+Preparation needs(const UsedCommands& commands) { return commands.name({"go"}) ? newest_go() : Preparation(); }
+
+ECOSYSTEM({.rank = 20, .find = find, .needs = needs});
 
 }  // namespace
 }  // namespace setup::go_ecosystem

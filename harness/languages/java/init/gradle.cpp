@@ -90,6 +90,18 @@ std::string wrapper_for(const std::string& project) {
   return (fs::status(wrapper).permissions() & fs::perms::owner_exec) == fs::perms::none ? "sh " + path : path;
 }
 
+Preparation gradle_preparation(bool uses_installed_gradle) {
+  if (!uses_installed_gradle) return jdk_preparation("eclipse-temurin:");
+  static const std::regex pattern(R"(Gradle (\d+(\.\d+)+))");
+  const std::string printed = shell("gradle --version").output;
+  std::smatch found;
+  const std::string version = std::regex_search(printed, found, pattern) ? found[1].str() : "";
+  Preparation needed = jdk_preparation("gradle:" + (version.empty() ? "" : version + "-") + "jdk");
+  needed.actions.push_back(
+      {"gradle/actions/setup-gradle@v5", "gradle-version: \"" + (version.empty() ? "current" : version) + "\""});
+  return needed;
+}
+
 class GradleSearch {
  public:
   GradleSearch(Search& search, std::vector<std::string> files) : search_(search), files_(std::move(files)) {}
@@ -104,7 +116,7 @@ class GradleSearch {
       if (suite[0].problem.empty()) append_new(recipe_.commands, suite[0].build);
       recipe_.suites.push_back(suite[0]);
     }
-    recipe_.preparation = preparation();
+    recipe_.preparation = gradle_preparation(uses_installed_gradle_);
     return recipe_;
   }
 
@@ -145,18 +157,6 @@ class GradleSearch {
     return build(suite, project, task);
   }
 
-  Preparation preparation() const {
-    if (!uses_installed_gradle_) return jdk_preparation("eclipse-temurin:");
-    static const std::regex pattern(R"(Gradle (\d+(\.\d+)+))");
-    const std::string printed = shell("gradle --version").output;
-    std::smatch found;
-    const std::string version = std::regex_search(printed, found, pattern) ? found[1].str() : "";
-    Preparation needed = jdk_preparation("gradle:" + (version.empty() ? "" : version + "-") + "jdk");
-    needed.actions.push_back(
-        {"gradle/actions/setup-gradle@v5", "gradle-version: \"" + (version.empty() ? "current" : version) + "\""});
-    return needed;
-  }
-
   Search& search_;
   const std::vector<std::string> files_;
   Recipe recipe_;
@@ -170,7 +170,11 @@ Recipe find(Search& search) {
   return sets.empty() ? Recipe() : GradleSearch(search, std::move(files)).find(sets);
 }
 
-ECOSYSTEM({.rank = 51, .find = find});
+Preparation needs(const UsedCommands& commands) {
+  return commands.name({"gradle", "gradlew"}) ? gradle_preparation(commands.name({"gradle"})) : Preparation();
+}
+
+ECOSYSTEM({.rank = 51, .find = find, .needs = needs});
 
 }  // namespace
 }  // namespace setup::gradle_ecosystem

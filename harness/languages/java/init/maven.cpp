@@ -153,6 +153,8 @@ struct Module {
   }
 };
 
+constexpr const char* maven_image = "maven:3-eclipse-temurin-";
+
 Recipe find(Search& search) {
   const std::vector<std::string> files = project_files();
   if (!search.may_build) return {};
@@ -167,7 +169,7 @@ Recipe find(Search& search) {
   if (modules.empty()) return {};
   Recipe recipe;
   recipe.what = "a Maven project with JMH";
-  recipe.preparation = jdk_preparation("maven:3-eclipse-temurin-");
+  recipe.preparation = jdk_preparation(maven_image);
   if (!is_installed("mvn") || !is_installed("jar")) {
     recipe.obstacle = "Maven or a JDK is not installed: apt-get install maven default-jdk";
     return recipe;
@@ -183,7 +185,11 @@ Recipe find(Search& search) {
   return recipe;
 }
 
-ECOSYSTEM({.rank = 50, .find = find});
+Preparation needs(const UsedCommands& commands) {
+  return commands.name({"mvn", "mvnw"}) ? jdk_preparation(maven_image) : Preparation();
+}
+
+ECOSYSTEM({.rank = 50, .find = find, .needs = needs});
 
 }  // namespace
 }  // namespace setup::maven_ecosystem

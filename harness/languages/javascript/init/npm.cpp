@@ -259,7 +259,20 @@ Recipe find(Search& search) {
   return recipe;
 }
 
-ECOSYSTEM({.rank = 60, .find = find});
+Preparation needs(const UsedCommands& commands) {
+  if (!commands.name({"node", "npm", "npx", "pnpm", "yarn", "bun", "vitest", "tsx"})) return {};
+  Preparation job = node_preparation();
+  const std::vector<std::string> files = project_files();
+  for (const fs::path file : files) {
+    if (file.filename() != "package.json") continue;
+    const std::string folder = file.has_parent_path() ? file.parent_path() : ".";
+    const PackageManager manager = package_manager_of(folder, {files.begin(), files.end()});
+    if (commands.name({manager.program})) manager.add_to_job(folder, job);
+  }
+  return job;
+}
+
+ECOSYSTEM({.rank = 60, .find = find, .needs = needs});
 
 }  // namespace
 }  // namespace setup::npm_ecosystem

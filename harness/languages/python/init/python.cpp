@@ -266,7 +266,18 @@ Recipe find(Search& search) {
   return recipe;
 }
 
-ECOSYSTEM({.rank = 40, .find = find});
+Preparation needs(const UsedCommands& commands) {
+  if (!commands.name({R"(python[\d.]*)", "pytest"})) return {};
+  const std::vector<std::string> files = without_inner_packages(project_files());
+  std::vector<std::string> tools;
+  if (commands.name({"pytest"})) tools = {choose_plugin(files).first.name, "pytest"};
+  const auto is_asv_file = [](const std::string& file) { return file.ends_with("asv.conf.json"); };
+  if (std::ranges::any_of(files, is_asv_file)) tools.emplace_back("asv");
+  const bool has_own_environment = std::ranges::any_of(commands.lines, starts_own_environment);
+  return python_preparation(files, tools, has_own_environment ? "python3" : "");
+}
+
+ECOSYSTEM({.rank = 40, .find = find, .needs = needs});
 
 }  // namespace
 }  // namespace setup::python_ecosystem

@@ -13,6 +13,7 @@
 #include <sstream>
 
 #include "harness/config/toml_reader.h"
+#include "harness/discovery/trial_build.h"
 #include "harness/git/git.h"
 #include "harness/languages/python/init/python_package.h"
 #include "harness/process/starting/shell.h"
@@ -32,6 +33,10 @@ harness::PythonInstaller installer_here() {
     if (installer.tool == "pylock") installer.tool = "pip";
     installer.lock.clear();
   }
+  // pip ignores uv's own sources, and would install packages of the same names from PyPI.
+  const std::string settings = harness::whole_file("pyproject.toml").value_or("");
+  const bool needs_uv = settings.contains("[tool.uv.sources") || settings.contains("[tool.uv.workspace");
+  if (installer.tool == "uv" && !needs_uv && !is_installed("uv")) return {"pip"};
   return installer;
 }
 

@@ -100,6 +100,8 @@ std::string cargo_command(const Bench& bench) {
          harness::quoted(bench.name) + (bench.features.empty() ? "" : " --features " + harness::quoted(bench.features));
 }
 
+Preparation newest_rust() { return {.packages = {"gcc", "libc6-dev", "lld"}, .image = "rust:latest"}; }
+
 // Returns how to build a program that the user named. Its path shows which target it is.
 Recipe recipe_for(const std::string& program_file) {
   static const std::regex pattern("target/release/(examples/)?([^/]+)");
@@ -108,7 +110,7 @@ Recipe recipe_for(const std::string& program_file) {
   const char* const kind = found[1].matched ? "example" : "bin";
   return {.what = "a Rust package",
           .commands = {fmt::format("cargo build --release --{} {}", kind, harness::quoted(found[2].str()))},
-          .preparation = {.packages = {"gcc", "libc6-dev", "lld"}, .image = "rust:latest"}};
+          .preparation = newest_rust()};
 }
 
 Recipe find(Search& search) {
@@ -117,7 +119,7 @@ Recipe find(Search& search) {
   if (folders.empty()) return {};
   Recipe recipe;
   recipe.what = "a Rust package";
-  recipe.preparation = {.packages = {"gcc", "libc6-dev", "lld"}, .image = "rust:latest"};
+  recipe.preparation = newest_rust();
   if (!is_installed("cargo")) {
     recipe.obstacle = "cargo is not installed: https://rustup.rs, or apt-get install cargo";
     return recipe;
@@ -163,7 +165,9 @@ Recipe find(Search& search) {
   return recipe;
 }
 
-ECOSYSTEM({.rank = 30, .find = find});
+Preparation needs(const UsedCommands& commands) { return commands.name({"cargo"}) ? newest_rust() : Preparation(); }
+
+ECOSYSTEM({.rank = 30, .find = find, .needs = needs});
 
 }  // namespace
 }  // namespace setup::cargo_ecosystem
