@@ -196,6 +196,13 @@ SelfCheck self_check_of(std::span<const SelfCheckState> states, Diagnostics& dia
   return unfinished.empty() ? SelfCheck::passed : SelfCheck::unfinished;
 }
 
+// One noisy figure would make such a script run dozens of times, although the gate is red in any case.
+bool is_figure_of_long_script(const Task& task) {
+  constexpr double long_script_s = 1;
+  const Arm& arm = *task.base_arm;
+  return arm.suite.kind == SuiteKind::metric && !arm.suite.numbers.is_exact && arm.listing.start_s >= long_script_s;
+}
+
 std::pair<const Arm*, std::string> benchmark_key(const Task& task) { return {task.head_arm, task.head.suite_name}; }
 
 }  // namespace
@@ -270,7 +277,9 @@ const PairedState* TimeComparison::continue_session() {
         context_.tools.listener.say(
             fmt::format("slower  {}{}", why, request.kind == SessionKind::gate ? ", so the gate will fail" : ""));
       }
-      results_.has_failed_fast = request.fail_fast;
+      const bool wants_only_answer = request.kind == SessionKind::gate && !request.is_thorough;
+      results_.has_failed_fast =
+          request.fail_fast || (wants_only_answer && std::ranges::all_of(scope_.selected, is_figure_of_long_script));
       return;
     }
   };
