@@ -14,6 +14,7 @@
 #include "harness/config/acknowledgement_toml.h"
 #include "harness/config/config.h"
 #include "harness/git/git.h"
+#include "harness/model/benchmark_family.h"
 #include "harness/runs/session_details.h"
 #include "harness/screens/acceptance_advice.h"
 #include "harness/screens/next_steps.h"
@@ -148,22 +149,27 @@ AcceptedFile measured_slowdowns(const Options& o) {
   const std::vector<AcceptedSlowdown> measured = screens::slowdowns_to_accept(gate, gate.verdicts, file.base);
   if (o.benchmarks.empty()) {
     require_acceptable(gate, measured);
-    file.slowdowns = measured;
+    file.slowdowns = screens::with_one_entry_per_family(measured, gate.verdicts);
     if (gate.session.conclusion.result == Result::not_run)
       fmt::print(stderr, "swarmperf: warning: a benchmark also didn't run, which can't be accepted\n");
   }
   for (std::size_t i = 0; i < o.benchmarks.size(); ++i) {
-    const std::size_t before = file.slowdowns.size();
+    std::vector<AcceptedSlowdown> named;
     const bool is_exact = is_exact_name(o, i);
     for (const AcceptedSlowdown& entry : measured) {
       if (name_matches(o.benchmarks[i], is_exact, entry.benchmark) &&
           glob_matches(value_for(o.metrics, i), entry.metric) && glob_matches(value_for(o.lanes, i), entry.platform))
-        file.slowdowns.push_back(entry);
+        named.push_back(entry);
     }
-    if (file.slowdowns.size() == before)
+    if (named.empty())
       throw Error(Exit::usage, o.benchmarks[i] +
                                    " doesn't fail the newest gate of this database; copy the command that the failing "
                                    "gate printed, or give the size: --limit 12%");
+    const bool names_whole_families = std::ranges::all_of(named, [&](const AcceptedSlowdown& entry) {
+      return glob_matches(o.benchmarks[i], family_pattern(entry.benchmark));
+    });
+    file.slowdowns.append_range(names_whole_families ? screens::with_one_entry_per_family(named, gate.verdicts)
+                                                     : named);
   }
   return file;
 }

@@ -32,7 +32,8 @@ const char* unmatched_part(const AcceptedSlowdown& entry, std::span<const Verdic
 
 }  // namespace
 
-void note_acceptances(const Policy& policy, std::span<const Verdict> verdicts, std::vector<Finding>& findings) {
+void note_acceptances(const Policy& policy, std::span<const Verdict> verdicts, bool is_filtered,
+                      std::vector<Finding>& findings) {
   const auto add = [&](const Finding& finding) {
     if (std::ranges::count(findings, finding) == 0) findings.push_back(finding);
   };
@@ -40,6 +41,8 @@ void note_acceptances(const Policy& policy, std::span<const Verdict> verdicts, s
     const auto is_in_other_shard = [&](const Verdict& v) {
       return lacks_shard(v) && entry.has_benchmark(v.series.benchmark);
     };
+    const auto has_its_name = [&](const Verdict& v) { return entry.has_benchmark(v.series.benchmark); };
+    const bool may_be_filtered_out = is_filtered && std::ranges::none_of(verdicts, has_its_name);
     const auto row = std::ranges::find_if(verdicts, [&](const Verdict& v) { return covers(entry, v.series); });
     if (row != verdicts.end()) {
       std::vector<AcceptedSlowdown> alike;
@@ -49,7 +52,7 @@ void note_acceptances(const Policy& policy, std::span<const Verdict> verdicts, s
       }
       add(files_accept(entry.benchmark, slowdown_limit_text(total_limit(alike, row->series)), entry.metric,
                        entry.platform, fmt::format("{}", fmt::join(reasons, "; "))));
-    } else if (std::ranges::none_of(verdicts, is_in_other_shard)) {
+    } else if (!may_be_filtered_out && std::ranges::none_of(verdicts, is_in_other_shard)) {
       add(entry_matches_nothing(entry.benchmark, "its entry in " + entry.file, unmatched_part(entry, verdicts)));
     }
     if (entry.reason == placeholder_reason) add(reason_is_placeholder("", entry.file));

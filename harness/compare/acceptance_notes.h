@@ -8,7 +8,8 @@
 
 namespace harness {
 
-// Adds a finding for each entry of the change's files.
-void note_acceptances(const Policy& policy, std::span<const Verdict> verdicts, std::vector<Finding>& findings);
+// Adds a finding for each entry of the change's files, except for those whose benchmarks a filter may have left out.
+void note_acceptances(const Policy& policy, std::span<const Verdict> verdicts, bool is_filtered,
+                      std::vector<Finding>& findings);
 
 }  // namespace harness

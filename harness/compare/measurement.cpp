@@ -135,7 +135,8 @@ MeasuredComparison judge_rows(const ComparisonContext& context, const PlannedCom
   rows.notes.add(gate::ended_acknowledgements(context.policy, today()));
   result.session.conclusion.self_check = paired.self_check;
   result.findings = std::move(rows.notes.findings);
-  if (planned.release.empty()) note_acceptances(context.policy, verdicts, result.findings);
+  if (planned.release.empty())
+    note_acceptances(context.policy, verdicts, !context.request.measuring.filter.empty(), result.findings);
   result.doubts = std::move(rows.notes.doubts);
   result.coverage_notes = std::move(rows.coverage_notes);
   result.steps = std::move(rows.steps);

@@ -5,8 +5,12 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
+#include <map>
+#include <optional>
+#include <tuple>
 
 #include "harness/config/accepted_file.h"
+#include "harness/model/benchmark_family.h"
 #include "harness/model/figure.h"
 #include "harness/model/memory_metrics.h"
 #include "harness/model/shown_series.h"
@@ -24,6 +28,9 @@ using AcceptedSlowdowns = std::vector<AcceptedSlowdown>;
 // The next gate may confirm a slowdown that this one only came close to.
 bool may_fail_next_time(const Verdict& v) {
   constexpr double nearly = 0.8;
+  const bool was_stopped = std::ranges::contains(v.note.remarks, Word<Reason>(Reason::stopped), &Remark::reason);
+  if (was_stopped && v.change)  // Its few pairs may have no interval.
+    return Figure(v.series).fraction(*v.change, v.base_median.value_or(0)) >= nearly * v.tolerance;
   if (!(v.lo > 0) || !v.change) return false;
   if (shown_as(v) == Shown::unsure) return !is_unattributed(v);
   return shown_as(v) == Shown::same && !v.series.exact && Figure(v.series).is_ratio() &&
@@ -47,6 +54,26 @@ AcceptedSlowdowns slowdowns_of_session(const Session& session, const std::vector
     entries.back().is_exact = has_wildcard(v.series.benchmark + v.series.metric);
   }
   return entries;
+}
+
+std::pair<double, double> size_of(const SlowdownLimit& limit) { return {limit.amount, limit.fraction}; }
+
+std::optional<AcceptedSlowdown> family_entry(const AcceptedSlowdowns& members, const std::vector<Verdict>& verdicts) {
+  if (members.size() < min_family_size) return std::nullopt;
+  AcceptedSlowdown entry =
+      std::ranges::max(members, {}, [](const AcceptedSlowdown& one) { return size_of(one.limit); });
+  entry.benchmark = family_pattern(entry.benchmark);
+  const auto has_other_unit = [&](const AcceptedSlowdown& one) { return one.limit.unit != entry.limit.unit; };
+  const auto needs_own_entry = [&](const Verdict& v) {
+    if (!covers(entry, v.series)) return false;
+    const bool is_stranger = family_pattern(v.series.benchmark) != entry.benchmark;
+    // The family's entry would replace the larger limit that this member already has.
+    const bool has_larger_limit = shown_as(v) == Shown::acknowledged && size_of(limit_for(v)) > size_of(entry.limit);
+    return is_stranger || has_larger_limit;
+  };
+  if (std::ranges::any_of(members, has_other_unit) || std::ranges::any_of(verdicts, needs_own_entry))
+    return std::nullopt;
+  return entry;
 }
 
 // An option stands once if all benchmarks share its value, and otherwise once for each.
@@ -121,8 +148,7 @@ AcceptedSlowdowns slowdowns_to_accept(const ComparisonResult& compared, const st
           std::ranges::find_if(all, [&](const AcceptedSlowdown& other) { return other.overlaps(entry); });
       if (known == all.end()) {
         all.push_back(entry);
-      } else if (std::pair(entry.limit.amount, entry.limit.fraction) >
-                 std::pair(known->limit.amount, known->limit.fraction)) {
+      } else if (size_of(entry.limit) > size_of(known->limit)) {
         *known = entry;
       }
     }
@@ -130,11 +156,29 @@ AcceptedSlowdowns slowdowns_to_accept(const ComparisonResult& compared, const st
   return all;
 }
 
+AcceptedSlowdowns with_one_entry_per_family(const AcceptedSlowdowns& entries, const std::vector<Verdict>& verdicts) {
+  // The command for such names has --exact, which would make a name of a family's pattern, too.
+  if (std::ranges::any_of(entries, &AcceptedSlowdown::is_exact)) return entries;
+  const auto family_of = [](const AcceptedSlowdown& entry) {
+    return std::tuple(family_pattern(entry.benchmark), entry.platform, entry.metric);
+  };
+  std::map<std::tuple<std::string, std::string, std::string>, AcceptedSlowdowns> families;
+  for (const AcceptedSlowdown& entry : entries) families[family_of(entry)].push_back(entry);
+  AcceptedSlowdowns merged;
+  for (const AcceptedSlowdown& entry : entries) {
+    const AcceptedSlowdowns& members = families[family_of(entry)];
+    if (entry != members.front()) continue;
+    const std::optional<AcceptedSlowdown> one = family_entry(members, verdicts);
+    merged.append_range(one ? AcceptedSlowdowns{*one} : members);
+  }
+  return merged;
+}
+
 std::vector<NextStep> acceptance_steps(const ComparisonResult& compared, const std::vector<Verdict>& verdicts,
                                        bool for_pull_request) {
   constexpr std::size_t max_comment_bytes = 12'000;  // A comment has to leave room for its table.
   const std::string base = short_commit(compared.base.commit);
-  const AcceptedSlowdowns entries = slowdowns_to_accept(compared, verdicts, base);
+  const AcceptedSlowdowns entries = with_one_entry_per_family(slowdowns_to_accept(compared, verdicts, base), verdicts);
   const auto has_slowdown = [](const std::vector<Verdict>& all) {
     return std::ranges::any_of(all, [](const Verdict& v) { return shown_as(v) == Shown::slower; });
   };
@@ -153,9 +197,10 @@ std::vector<NextStep> acceptance_steps(const ComparisonResult& compared, const s
   if (!for_pull_request) return steps;
   if (steps.back().command.size() > max_comment_bytes)
     return {{"If intended, copy the command from the job's log, or let the gate print it", "swarmperf gate"}};
-  const AcceptedFile file{.id = hash_text(compared.session.uuid + compared.head.commit).substr(0, 10),
-                          .base = base,
-                          .slowdowns = slowdowns_to_accept(compared, verdicts, "")};
+  const AcceptedFile file{
+      .id = hash_text(compared.session.uuid + compared.head.commit).substr(0, 10),
+      .base = base,
+      .slowdowns = with_one_entry_per_family(slowdowns_to_accept(compared, verdicts, ""), verdicts)};
   if (std::string text = accepted_file_text(file); takes_files && text.size() <= max_comment_bytes) {
     text.pop_back();
     steps.push_back({"Or commit this as " + accepted_file_path(file), text});

@@ -17,6 +17,10 @@ std::vector<harness::AcceptedSlowdown> slowdowns_to_accept(const harness::Compar
                                                            const std::vector<harness::Verdict>& verdicts,
                                                            const std::string& replaced_base);
 
+// Replaces the entries of each family by one with their largest limit, unless its pattern would accept anything else.
+std::vector<harness::AcceptedSlowdown> with_one_entry_per_family(const std::vector<harness::AcceptedSlowdown>& entries,
+                                                                 const std::vector<harness::Verdict>& verdicts);
+
 // Returns the command that accepts all slowdowns, and for a pull request also the file's text.
 std::vector<NextStep> acceptance_steps(const harness::ComparisonResult& compared,
                                        const std::vector<harness::Verdict>& verdicts, bool for_pull_request);

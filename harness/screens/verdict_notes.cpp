@@ -50,13 +50,8 @@ void drop_needless_findings(const ComparisonResult& result, std::vector<Finding>
   });
 }
 
-struct SharedCause {
-  Cause cause;
-  std::size_t others = 0;  // further benchmarks with the same cause
-  bool names_platform = false;
-
+struct CauseLines : SharedCause {
   std::string place() const { return visible(cause.function + ", " + location_text(cause)); }
-  std::string key() const { return place() + suspects_text(cause); }
   std::string title() const {
     return fmt::format("Cause of {}{}{}:", visible_name(cause.benchmark),
                        names_platform ? " on " + visible(cause.lane) : "",
@@ -87,25 +82,19 @@ struct SharedCause {
 };
 
 // Returns the causes that name a function or suspects. The others stay in `findings`, as one line each.
-std::vector<SharedCause> take_causes(const ComparisonResult& result, std::vector<Finding>& findings, bool explains) {
+std::vector<CauseLines> take_causes(const ComparisonResult& result, std::vector<Finding>& findings, bool explains) {
   std::erase_if(findings, is_cause_finding);
-  std::vector<SharedCause> causes;
+  std::vector<Cause> named;
   for (const Cause& cause : causes_of(result.verdicts)) {
     if (!explains && is_about_installed_program(finding_of(cause), result.session)) continue;
-    const SharedCause found{cause};
     if (cause.function.empty() && cause.suspects.empty()) {
       findings.push_back(finding_of(cause));
-    } else if (const auto same = std::ranges::find(causes, found.key(), &SharedCause::key); same != causes.end()) {
-      ++same->others;
     } else {
-      causes.push_back(found);
+      named.push_back(cause);
     }
   }
-  for (SharedCause& each : causes) {
-    each.names_platform = std::ranges::any_of(causes, [&](const SharedCause& other) {
-      return other.cause.benchmark == each.cause.benchmark && other.cause.lane != each.cause.lane;
-    });
-  }
+  std::vector<CauseLines> causes;
+  for (const SharedCause& shared : shared_causes(named)) causes.push_back({shared});
   return causes;
 }
 
@@ -120,7 +109,7 @@ std::size_t count_lines(const std::string& text) {
 VerdictNotes verdict_notes(const ComparisonResult& result, std::vector<Finding> findings, std::size_t max_lines,
                            bool explains) {
   if (!explains) drop_needless_findings(result, findings);
-  const std::vector<SharedCause> causes = take_causes(result, findings, explains);
+  const std::vector<CauseLines> causes = take_causes(result, findings, explains);
   const auto is_note = [](const Finding& f) { return f.urgency == Urgency::note; };
   std::size_t lines = findings.size() - std::size_t(std::ranges::count_if(findings, is_note));
   VerdictNotes notes;

@@ -24,6 +24,7 @@
 #include "harness/text/allocation_text.h"
 #include "harness/text/build_label.h"
 #include "harness/text/cause_finding.h"
+#include "harness/text/geometric_mean.h"
 #include "harness/text/headline.h"
 #include "harness/text/json.h"
 #include "harness/text/log_detection.h"
@@ -155,6 +156,13 @@ std::string next_steps_text(const ComparisonResult& result, const std::vector<Ve
     return v.unmeasured != Unmeasured::failed && v.verdict == VerdictKind::added;
   });
   if (has_new && are_refs(result)) out += "to run new benchmarks on the old version, too: --head-files FOLDER\n";
+  // grep and diff exit with 1 as an answer.
+  const auto always_exits_with_one = [](const Verdict& v) {
+    return v.series.lane == process_platform && v.verdict == VerdictKind::failed &&
+           v.base_failure.ends_with("exit code 1");
+  };
+  if (result.session.kind == SessionKind::ab && std::ranges::any_of(verdicts, always_exits_with_one))
+    out += "if exit code 1 is no error, end each command with: || true\n";
   const bool is_decided =
       !explains && result.session.kind == SessionKind::gate && result.exits.front() == Exit::regression;
   // Results that were recorded elsewhere can't be measured for longer.
@@ -239,6 +247,9 @@ nlohmann::json json_of(const ComparisonResult& result) {
     out["steps"].push_back({{"name", step.name}, {"seconds", step.seconds}, {"processes", step.processes}});
   out["verdict"] = conclusion(result);
   out["counts"] = verdict_counts(result.verdicts, "acknowledged");
+  out["geometric_mean"] = nullptr;
+  if (const std::optional<GeometricMean> mean = geometric_mean_of(result.verdicts))
+    out["geometric_mean"] = {{"ratio", mean->ratio}, {"lo", mean->low}, {"hi", mean->high}, {"count", mean->count}};
   const std::vector<Exit> exits = exits_of(result);
   out["exit"] = int(exits.front());
   out["exits"] = json_of(exits);
@@ -261,6 +272,8 @@ GatePage as_page(const ComparisonResult& result) {
   page.headline = result.session.conclusion.headline;
   constexpr std::size_t max_note_length = 500;
   page.grounds = markdown_text(result.session.conclusion.grounds, max_note_length);
+  if (const std::string mean = geometric_mean_text(page.verdicts); !mean.empty())
+    page.grounds += " " + markdown_text(mean, max_note_length) + ".";
   for (const Finding& note : result.coverage_notes)
     page.grounds += "\n\nNote: " + markdown_text(note.text, max_note_length) + ".";
   for (const NextStep& step : next_steps(result, page.verdicts, true)) page.next.push_back({step.title, step.command});

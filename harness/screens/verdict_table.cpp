@@ -13,6 +13,7 @@
 #include "harness/model/uncompared.h"
 #include "harness/stats/contrast.h"
 #include "harness/text/effect_text.h"
+#include "harness/text/geometric_mean.h"
 #include "harness/text/headline.h"
 #include "harness/text/log_detection.h"
 #include "harness/text/metric_direction.h"
@@ -131,11 +132,13 @@ std::string verdict_table(const ComparisonResult& result, const std::vector<Verd
   std::vector<std::vector<std::string>> rows;
   std::string note_above;
   std::set<std::string> levels;
-  for (const VerdictGroup& group : grouped_by_cause(verdicts)) {
+  std::vector<Verdict> listed = verdicts;
+  std::erase_if(listed, [&](const Verdict& v) { return runs_unchanged_code(v) || folded.includes(v); });
+  for (const VerdictGroup& group : grouped_rows(listed, !explains)) {
     const Verdict& v = *group.first;
-    if (runs_unchanged_code(v) || folded.includes(v)) continue;
     constexpr std::size_t min_abbreviated_columns = 20;
-    const std::string note = v.note.text();
+    const std::string range = family_range_text(group);
+    const std::string note = range + (range.empty() || v.note.empty() ? "" : "; ") + v.note.text();
     const bool is_repeated = std::exchange(note_above, note) == note && width(note) >= min_abbreviated_columns;
     const std::string level = lower_confidence_text(v);
     if (!level.empty()) levels.insert(fmt::format("* {} pairs give {}\n", v.pairs, level));
@@ -158,6 +161,7 @@ std::string verdict_table(const ComparisonResult& result, const std::vector<Verd
                      folded.text(noun, result.session.id != 0, word_columns) +
                      unchanged_text(verdicts, noun, explains, word_columns);
   for (const std::string& level : levels) text += std::string(word_columns + 2, ' ') + level;
+  if (const std::string mean = geometric_mean_text(verdicts); !mean.empty()) text += mean + "\n";
   return text.empty() ? "" : text + "\n";
 }
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 namespace harness {
@@ -78,6 +79,29 @@ std::string cause_text(const Cause& cause) {
                                 : no_cause_text(cause);
   return place + (cause.suspects.empty() ? "" : "; " + suspects_text(cause)) +
          (cause.commit ? "; " + commit_text(cause) : "");
+}
+
+std::vector<SharedCause> shared_causes(const std::vector<Cause>& causes) {
+  const auto key_of = [](const Cause& cause) {
+    return cause.function.empty() && cause.suspects.empty()
+               ? cause_text(cause)
+               : cause.function + '\n' + location_text(cause) + '\n' + suspects_text(cause);
+  };
+  std::vector<SharedCause> all;
+  for (const Cause& cause : causes) {
+    const auto same = std::ranges::find(all, key_of(cause), [&](const SharedCause& one) { return key_of(one.cause); });
+    if (same == all.end()) {
+      all.push_back({cause});
+    } else {
+      ++same->others;
+    }
+  }
+  for (SharedCause& each : all) {
+    each.names_platform = std::ranges::any_of(all, [&](const SharedCause& other) {
+      return other.cause.benchmark == each.cause.benchmark && other.cause.lane != each.cause.lane;
+    });
+  }
+  return all;
 }
 
 nlohmann::json json_of(const Cause& cause) {

@@ -3,6 +3,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 #include <string>
+#include <vector>
 
 #include "harness/model/model.h"
 
@@ -28,6 +29,14 @@ std::string suspects_text(const Cause& cause);
 std::string likeliest_line(const Cause& cause);
 // Returns everything that's known about the cause as one line, except for the text of the changed line.
 std::string cause_text(const Cause& cause);
+
+struct SharedCause {
+  Cause cause;
+  std::size_t others = 0;       // further benchmarks with the same cause
+  bool names_platform = false;  // The benchmark has another cause on another platform.
+};
+// Keeps the first of the causes that have the same place and the same suspects.
+std::vector<SharedCause> shared_causes(const std::vector<Cause>& causes);
 
 nlohmann::json json_of(const Cause& cause);
 

@@ -122,6 +122,8 @@ std::string effect_text(const Verdict& v) {
   if (v.series.kind == MetricKind::bytes)
     return v.series.metric == "memory" ? effect_on_memory(*ratio) : effect_on_size(*ratio);
   if (is_generic_number) return effect_on_number(*ratio);
+  // A rate that falls by 60 % means that each operation takes 2.5 times as long.
+  if (is_rate(v.series.unit) && v.series.better == Better::more && *ratio < 1) return effect_on_time(1 / *ratio);
   // More is better for throughput, and for a few durations, such as the time between failures.
   return v.series.better == Better::more ? effect_on_rate(*ratio) : effect_on_time(*ratio);
 }

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 
 #include "harness/model/comparison_result.h"
@@ -57,12 +57,15 @@ struct ChangedTable {
   bool has_lanes = false;
 
   static std::string head() { return "| | Benchmark | Change | Before → after |\n|---|---|--:|--:|\n"; }
-  std::string row(const Verdict& v) const {
+  std::string row(const VerdictGroup& group) const {
+    const Verdict& v = *group.first;
     const std::string change = change_of(v);
     const auto allocations = v.series.primary ? v.allocations : std::nullopt;
     return fmt::format(
-        "| {} | {}{} | {} | {}{} |\n", in_words_of(v.series, verdict_word(shown_as(v), true)), name_of(v),
-        has_lanes ? " " + code(v.series.lane) : "", shown_as(v) == Shown::slower ? "**" + change + "**" : change,
+        "| {} | {}{} | {}{} | {}{} |\n", in_words_of(v.series, verdict_word(shown_as(v), true)),
+        name_of(v) + others_text(group), has_lanes ? " " + code(v.series.lane) : "",
+        shown_as(v) == Shown::slower ? "**" + change + "**" : change,
+        group.least_changed == nullptr ? "" : " (the others from " + change_of(*group.least_changed) + ")",
         before_after(v),
         allocations ? "; allocations " + markdown_text(allocation_text(*allocations, true), note_characters) : "");
   }
@@ -76,30 +79,26 @@ std::string suspects_list(const Cause& cause) {
   return text + "\n";
 }
 
-// Returns a paragraph for each cause. One that several benchmarks share is shown once.
+// Returns what follows the benchmark's name in the paragraph of its cause.
+std::string cause_paragraph(const Cause& cause) {
+  if (cause.function.empty()) {
+    Cause reason = cause;
+    reason.suspects.clear();
+    return markdown_text(cause_text(reason), 2 * note_characters) + "\n\n" + suspects_list(cause);
+  }
+  std::string text = share_text(cause) + " **" + code(cause.function) + "**, " + code(location_text(cause));
+  if (cause.commit) text += "; " + markdown_text(commit_text(cause), note_characters);
+  if (!cause.line_text.empty()) text += "\n\n> " + code(cause.line_text);
+  return text + "\n\n" + suspects_list(cause);
+}
+
 std::string cause_paragraphs(const std::vector<Cause>& causes) {
   constexpr std::size_t most_shown = 6;  // Each shard of a gate may have three.
   std::string text;
-  std::map<std::string, std::string> benchmark_by_place;
-  for (const Cause& cause : std::span(causes).first(std::min(causes.size(), most_shown))) {
-    const bool has_other_platform = std::ranges::any_of(
-        causes, [&](const Cause& other) { return other.benchmark == cause.benchmark && other.lane != cause.lane; });
-    text += code(cause.benchmark) + (has_other_platform ? " on " + code(cause.lane) : "") + ": ";
-    if (cause.function.empty()) {
-      Cause reason = cause;
-      reason.suspects.clear();
-      text += markdown_text(cause_text(reason), 2 * note_characters) + "\n\n" + suspects_list(cause);
-      continue;
-    }
-    const std::string place = "**" + code(cause.function) + "**, " + code(location_text(cause));
-    if (const auto [first, is_new] = benchmark_by_place.try_emplace(place, cause.benchmark); !is_new) {
-      text += "the same cause as for " + code(first->second) + "\n\n";
-      continue;
-    }
-    text += share_text(cause) + " " + place;
-    if (cause.commit) text += "; " + markdown_text(commit_text(cause), note_characters);
-    if (!cause.line_text.empty()) text += "\n\n> " + code(cause.line_text);
-    text += "\n\n" + suspects_list(cause);
+  for (const SharedCause& shared : shared_causes(causes) | std::views::take(most_shown)) {
+    text += code(shared.cause.benchmark) + (shared.names_platform ? " on " + code(shared.cause.lane) : "") +
+            (shared.others == 0 ? "" : fmt::format(" and {} more", shared.others)) + ": " +
+            cause_paragraph(shared.cause);
   }
   return text;
 }
@@ -149,16 +148,15 @@ void add_lines(std::string& text, const std::vector<Item>& items, std::size_t li
 
 // Shows the changed allocations of the benchmarks that the first table doesn't have.
 void add_allocations(std::string& text, const GatePage& page, std::size_t limit) {
-  std::vector<std::string> rows;
-  for (const Verdict& v : page.verdicts) {
-    const auto change = v.series.primary && !is_changed(v) ? v.allocations : std::nullopt;
-    if (!change) continue;
-    rows.push_back(fmt::format("| {} | {} {} | {} |\n", name_of(v), verdict_word(shown_as(v), true), change_of(v),
-                               markdown_text(allocation_text(*change, true), note_characters)));
-  }
+  std::vector<Verdict> rows = page.verdicts;
+  std::erase_if(rows, [](const Verdict& v) { return !v.series.primary || is_changed(v) || !v.allocations; });
   if (rows.empty()) return;
   text += "\n| Benchmark | Time | Allocations of one operation |\n|---|--:|--:|\n";
-  add_lines(text, rows, limit, "changes of allocations", [](const std::string& one) { return one; });
+  add_lines(text, grouped_rows(rows), limit, "changes of allocations", [](const VerdictGroup& group) {
+    const Verdict& v = *group.first;
+    return fmt::format("| {}{} | {} {} | {} |\n", name_of(v), others_text(group), verdict_word(shown_as(v), true),
+                       change_of(v), markdown_text(allocation_text(*v.allocations, true), note_characters));
+  });
 }
 
 // Returns the position of the character that would make a list, a rule or a code block of `text` if it began a line.
@@ -271,10 +269,11 @@ std::string markdown(const GatePage& page, std::size_t limit_bytes) {
   if (!changed.empty()) {
     text += ChangedTable::head();
     // Room is kept for findings: a change to the policy must not drown in rows.
-    add_lines(text, changed, limit - limit / 2, "changed rows", [&](const Verdict& v) { return shown.row(v); });
+    add_lines(text, grouped_rows(changed), limit - limit / 2, "changed rows",
+              [&](const VerdictGroup& group) { return shown.row(group); });
     text += "\n";
   }
-  add_lines(text, grouped_by_cause(obstacles), limit - limit / 3, "benchmarks", obstacle_line);
+  add_lines(text, grouped_rows(obstacles), limit - limit / 3, "benchmarks", obstacle_line);
   add_lines(text, urgent, limit - limit / 4, "findings", line);
   add_allocations(text, page, limit - limit / 5);
   text += next + fmt::format("\n{}\n\n<details><summary>{}, method and machine</summary>\n\n", report_marker,

@@ -1,4 +1,5 @@
-// Groups benchmarks that have no result for the same reason, so that the reason is shown once.
+// Groups the rows that are shown as one: the members of a family, and benchmarks that lack a result for the same
+// reason.
 #pragma once
 
 #include <cstddef>
@@ -17,12 +18,16 @@ std::string message_pattern(const std::string& message, const std::string& bench
 struct VerdictGroup {
   const Verdict* first = nullptr;
   std::size_t others = 0;
+  const Verdict* least_changed = nullptr;  // only of a family, whose `first` has the largest change
 };
 
 // Preserves the order. If more than three benchmarks failed, or weren't measured, for the same reason, they form one
-// group. Every other benchmark is a group of its own. Missing and incomparable benchmarks are never grouped, because
-// the user has to act on each.
-std::vector<VerdictGroup> grouped_by_cause(std::span<const Verdict> verdicts);
+// group. Missing and incomparable benchmarks are never grouped, because the user has to act on each. With
+// `folds_families`, so do the members of a family that have the same verdict.
+std::vector<VerdictGroup> grouped_rows(std::span<const Verdict> verdicts, bool folds_families = true);
+
+// Returns "BM_Scan/* ranges from +15.2 % to +30.1 %", or "" unless the group is a family.
+std::string family_range_text(const VerdictGroup& group);
 
 // Returns " and 41 more", or "" for a single benchmark.
 std::string others_text(const VerdictGroup& group);
