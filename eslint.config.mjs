@@ -7,10 +7,6 @@ const names = ["process", "console", "URL", "WebAssembly", "TextDecoder", "TextE
 
 export default [
   {...js.configs.recommended, languageOptions: {globals: Object.fromEntries(names.map((name) => [name, "readonly"]))}},
-  // These files share one scope. tsc sees all of them at once, so it's the one that finds undefined names.
-  {
-    files: ["harness/report/app/*.js"],
-    languageOptions: {sourceType: "script"},
-    rules: {"no-undef": "off", "no-redeclare": ["error", {builtinGlobals: false}], "no-unused-vars": ["error", {vars: "local"}]},
-  },
+  // tsc knows all of the browser's names, so it's the one that finds undefined ones.
+  {files: ["harness/report/app/*.js"], rules: {"no-undef": "off"}},
 ];

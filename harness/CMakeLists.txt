@@ -183,16 +183,18 @@ embed(screens harness/report/live/page.h live "const char* const page = ${text};
 
 # And that of the report, with all its styles and scripts.
 require_npm_package(uplot uplot)
-file_literals(uplot_license [["/*!\n" @text@ "*/\n"]] ${uplot}/LICENSE)
-set(library_css ${uplot}/dist/uPlot.min.css)
-set(library_js ${uplot}/dist/uPlot.iife.min.js)
+require_npm_package(esbuild esbuild)
 set(app ${CMAKE_CURRENT_SOURCE_DIR}/report/app)
-foreach(kind html css js)
-  file(GLOB app_files CONFIGURE_DEPENDS ${app}/*.${kind})
-  list(FILTER app_files EXCLUDE REGEX "\\.test\\.")
-  file_literals(app_${kind} [[@text@ "\n"]] ${library_${kind}} ${app_files})
-endforeach()
-embed(screens harness/report/html.h page "const Assets assets = {${app_html}, ${app_css}, ${uplot_license} ${app_js}};")
+file(GLOB app_modules CONFIGURE_DEPENDS ${app}/*.js)
+# The banner and the footer turn the bundle into a string literal.
+add_custom_command(OUTPUT report_script.inc DEPENDS ${app_modules} ${uplot}/package.json ${esbuild}/package.json VERBATIM
+                   COMMAND ${esbuild}/bin/esbuild ${app}/main.js --bundle --minify --format=esm --log-level=warning
+                           "--banner:js=R\"embedded(" "--footer:js=)embedded\"" --outfile=report_script.inc)
+target_sources(screens PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/report_script.inc)
+file_literals(uplot_license [["/*!\n" @text@ "*/\n"]] ${uplot}/LICENSE)
+file_literals(app_html @text@ ${app}/page.html)
+file_literals(app_css @text@ ${uplot}/dist/uPlot.min.css ${app}/charts.css ${app}/style.css)
+embed(screens harness/report/html.h page "const Assets assets = {${app_html}, ${app_css}, ${uplot_license}#include \"report_script.inc\"\n};")
 cmake_language(DEFER CALL unity swarmperf)
 
 # What is measured is started by this, which stands beside whoever measures. It has no library, that of C included, and so

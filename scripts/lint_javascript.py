@@ -19,9 +19,9 @@ LOOSE_FOLDERS = (
 STRICT_SINCE = "1264f0a9"
 TSC = "node_modules/.bin/tsc", "--noEmit", "--allowJs", "--checkJs", "--skipLibCheck", "--pretty", "false"
 MODULES = "--target", "es2022", "--module", "nodenext", "--types", "node"
-# The report's page joins its .js files, so they share one scope.
-PAGE_FOLDER = "harness/report/app"
-PAGE = "--target", "es2023", "--module", "preserve", "--moduleDetection", "legacy"
+# The report's modules run in a browser, and esbuild resolves their imports.
+PAGE_MODULE = re.compile(r"harness/report/app/[^/]+\.js")
+PAGE = "--target", "es2024", "--module", "preserve"
 
 
 def type_errors(root: Path, arguments: list[str], judged: list[str]) -> str:
@@ -37,9 +37,8 @@ def type_errors(root: Path, arguments: list[str], judged: list[str]) -> str:
 
 def tsc_jobs(root: Path, sources: list[str], added: set[str]) -> list[Callable[[], str]]:
     """Returns the calls of tsc that check these sources. `added` has the files that are newer than STRICT_SINCE."""
-    page = sorted(str(file.relative_to(root)) for file in (root / PAGE_FOLDER).glob("*") if file.suffix in (".js", ".ts"))
     groups: dict[tuple[bool, bool], list[str]] = {}
     for path in sources:
-        groups.setdefault((path in page, path in added or not path.startswith(LOOSE_FOLDERS)), []).append(path)
-    return [partial(type_errors, root, ["--strict", str(is_strict).lower(), *((*PAGE, *page) if is_page else (*MODULES, *paths))], paths)
+        groups.setdefault((bool(PAGE_MODULE.fullmatch(path)), path in added or not path.startswith(LOOSE_FOLDERS)), []).append(path)
+    return [partial(type_errors, root, ["--strict", str(is_strict).lower(), *(PAGE if is_page else MODULES), *paths], paths)
             for (is_page, is_strict), paths in groups.items()]

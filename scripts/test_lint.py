@@ -27,9 +27,9 @@ UNTYPED = "export function twice(value) { return 2 * value; }\n"
 # Each case has the checker, a file, a text of it that passes, and one with a mistake.
 MISTAKES = {
     "header": ("clang-tidy", "harness/new.h", "inline double half(int n) { return n / 2.0; }\n", "inline double half(int n) { return 1.0 * (n / 2); }\n"),
-    "unreachable code in a page": ("eslint", "harness/report/app/new.js", "function one() { return 1; }\n", "function one() { return 1; one(); }\n"),
-    "undefined name in a page": ("tsc", "harness/report/app/new.js", "const six = double(3);\n", "const six = duoble(3);\n"),
-    "new script of a page without types": ("tsc", "harness/report/app/new.js", "const six = double(3);\n", "function triple(n) { return 3 * n; }\n"),
+    "unreachable code in a page": ("eslint", "harness/report/app/new.js", "export function one() { return 1; }\n", "export function one() { return 1; one(); }\n"),
+    "missing import in a page": ("tsc", "harness/report/app/new.js", 'import {twice} from "./loose.js";\ntwice(3);\n', "twice(3);\n"),
+    "new script of a page without types": ("tsc", "harness/report/app/new.js", 'export {twice} from "./loose.js";\n', UNTYPED),
     "new script without types": ("tsc", "packaging/new.mjs", 'export {twice} from "./loose.mjs";\n', UNTYPED),
     "earlier script": ("tsc", "packaging/loose.mjs", UNTYPED, UNTYPED + "twice(1, 2).foo();\n"),
     "Go": ("go vet", GO_HOOK, "package testing\n\nfunc ownNew(b *B) { b.N = 1 }\n", "package testing\n\nfunc ownNew(b *B) { b.N = b.N }\n"),
@@ -60,7 +60,7 @@ def test_a_planted_mistake_fails(tmp_path, monkeypatch, case):
     shutil.copy(lint.ROOT / "eslint.config.mjs", tmp_path)
     commit()
     write("packaging/loose.mjs", UNTYPED)
-    write("harness/report/app/loose.js", "function double(number) { return number + number; }\n")
+    write("harness/report/app/loose.js", UNTYPED)
     commit()
     for name, value in {"ROOT": tmp_path, "SINCE": "HEAD~1", "STRICT_SINCE": "HEAD"}.items():
         monkeypatch.setattr(lint, name, value)

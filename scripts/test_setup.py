@@ -234,7 +234,7 @@ def test_the_program_and_the_benchmarks_get_only_their_own_npm_packages_and_the_
         assert (machine / "node_modules/installed-by-hand").is_dir()
     assert (machine / "node_modules/@esbuild/any").is_dir()
     for_tool, for_bench = (json.loads(line)["devDependencies"] for line in called[:2])
-    assert list(for_tool) == ["uplot"] and called[2:] == ["all"]
+    assert list(for_tool) == ["uplot", "esbuild"] and called[2:] == ["all"]
     pinned = json.loads((SCRIPTS.parent / "package-lock.json").read_text())["packages"]
     assert not any(pinned[f"node_modules/{name}"].get("dependencies") for name in for_bench), "setup only copies the packages themselves"
 

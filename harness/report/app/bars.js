@@ -1,15 +1,19 @@
 // Draws rows of bars, with one bar for each platform. A physical limit or a target is a mark on its bar.
+import {make} from "./elements.js";
+import {figure} from "./figure.js";
+import {chartLegend, platformClass, platformColour} from "./platforms.js";
+
 const markWords = {limit: "the machine's limit", target: "target"};
 const markPath = (kind, x, y, length = 12) => make(`path.${kind}`, {d: kind === "limit" ? `M${x} ${y - length / 2}v${length}` : `M${x} ${y - 4}l4 4l-4 4l-4 -4z`});
-const fromEarlierRun = (values) => values.some(({old}) => old) && [false, "* from an earlier run"];
+export const fromEarlierRun = (values) => values.some(({old}) => old) && [false, "* from an earlier run"];
 
 // Returns a function that maps a value to its position on the axis, from 0 to 1.
-function axisPosition({log, from, to}) {
+export function axisPosition({log, from, to}) {
   const bend = log ? Math.log : Number;
   return (value) => (bend(Math.min(to, Math.max(from, value))) - bend(from)) / (bend(to) - bend(from));
 }
 
-function barChart({id, title, rows, axis, ratio}) {
+export function barChart({id, title, rows, axis, ratio}) {
   const all = rows.flatMap(({bars}) => bars), distinct = (list) => [...new Set(list)];
   const namesOf = (paint) => distinct(all.map(({platform}) => platform)).filter((platform) => platformColour(platform) === paint);
   const legend = chartLegend([

@@ -1,4 +1,6 @@
 // Lets the reader switch between the histories of several branches.
+import {make, prose} from "./elements.js";
+import {facts, ownFacts, shownBranch} from "./facts.js";
 
 /** Replaces the header's texts, which the program has written for the page's own branch. */
 function showHeaderOfBranch() {
@@ -9,7 +11,7 @@ function showHeaderOfBranch() {
   document.title = `${facts.title} · swarmperf`;
 }
 
-function branchSwitch() {
+export function branchSwitch() {
   if (!ownFacts.branches) return false;
   if (shownBranch) showHeaderOfBranch();
   const names = [ownFacts.branch, ...ownFacts.branches.map((/** @type {{name: string}} */ {name}) => name)];

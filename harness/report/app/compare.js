@@ -1,4 +1,9 @@
 // Compares two runs, at #compare=OLDER..NEWER. This is the only thing that the page computes itself, from its histories.
+import {commitOf, counted, hashOf, link, listed, make, part, signs, steps} from "./elements.js";
+import {benchmarks, dayOf, facts, linesOf, nameOfRun, runNamed, runs, valueOf} from "./facts.js";
+import {drawnLater} from "./spark.js";
+import {table} from "./table.js";
+
 const hasSessions = facts.served && !facts.live;  // `serve` has a page for each session and for any two commits; `watch` doesn't
 
 function chooser(from, to) {
@@ -21,7 +26,7 @@ function noiseBetween(one, a, b) {
 const wordOf = ({limit, better}, change, noise) => noise === null ? unknown : Math.abs(change) <= noise || Math.abs(change) < limit ? calm
   : !better ? "changed" : (change > 0) === (better === "less") ? "slower" : "faster";
 
-function comparison(older, newer) {
+export function comparison(older, newer) {
   const [from, to] = [older, newer].map(runNamed), missing = [older, newer].find((name) => !runNamed(name));
   if (missing !== undefined) {
     return [make("h2", "Two commits"), make("p", `This report has no run of ${missing.slice(0, 80)}. To compare them: `),
@@ -60,7 +65,7 @@ function comparison(older, newer) {
 }
 
 // Lists the commits, newest first, with the changes that each caused.
-function commits() {
+export function commits() {
   const changed = new Map(), newest = nameOfRun(runs.at(-1));
   for (const one of benchmarks) for (const change of one.changes) changed.set(change.at, [...changed.get(change.at) || [], [one, change]]);
   const changes = (run) => {

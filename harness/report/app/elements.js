@@ -1,8 +1,10 @@
 // Creates the DOM elements that all parts use. Names are untrusted, so they're only ever set as text.
+import {benchmarks, hasPage, results} from "./facts.js";
+
 const inPictures = new Set(["svg", "g", "path", "line", "rect", "circle", "text", "title"]);
 
 // Creates an element: make("td.number", {colspan: 2}, "text", child). Arrays are flattened, and empty values are skipped.
-function make(kind, ...parts) {
+export function make(kind, ...parts) {
   const [tag, ...classes] = kind.split(".");
   const node = inPictures.has(tag) ? document.createElementNS("http://www.w3.org/2000/svg", tag) : document.createElement(tag);
   if (classes.some(Boolean)) node.setAttribute("class", classes.filter(Boolean).join(" "));
@@ -19,27 +21,27 @@ function make(kind, ...parts) {
   return node;
 }
 
-const counted = (number, word) => `${number.toLocaleString("en")} ${word}${number === 1 ? "" : word.endsWith("s") ? "es" : "s"}`;
-const signs = {worse: "▲ ", better: "▼ ", "": ""};
+export const counted = (number, word) => `${number.toLocaleString("en")} ${word}${number === 1 ? "" : word.endsWith("s") ? "es" : "s"}`;
+export const signs = {worse: "▲ ", better: "▼ ", "": ""};
 
 // Finds a long prefix that most names share. The prefix is omitted from lists, because narrow columns would show nothing else.
-const common = (() => {
+export const common = (() => {
   const names = [...new Set([...benchmarks, ...results].map((one) => one.name))].sort(), middle = names[names.length >> 1] || "";
   const beginnings = [...middle.matchAll(/[/:.]/g)].map(({index}) => middle.slice(0, index + 1)).filter(({length}) => length >= 16 && length < 1000);
   return names.length < 3 ? "" : beginnings.findLast((begin) => names.filter((name) => name.startsWith(begin)).length > 0.8 * names.length) || "";
 })();
 
 // Lets a line break after each separator. Only a part that's too long for a phone may break anywhere.
-const breakable = (text) => (text.match(/[^/_:.,=\s]*[/_:.,=\s]*/g) ?? []).filter(Boolean).map((piece, i, all) =>
+export const breakable = (text) => (text.match(/[^/_:.,=\s]*[/_:.,=\s]*/g) ?? []).filter(Boolean).map((piece, i, all) =>
   [piece.length > 36 ? make("span.long", piece) : piece, i + 1 < all.length && !/(\s|\d[.,])$/.test(piece) && make("wbr")]);
 
 // Shortens a long name in the middle, since the names of one suite differ at the end.
-function nameOf(text, most = 120) {
+export function nameOf(text, most = 120) {
   const letters = text.length > most ? [...text] : [];
   const short = letters.length > most ? `${letters.slice(0, most / 2).join("")}…${letters.slice(-most / 2).join("")}` : text;
   return make("bdi", breakable(short), short !== text && {title: text.slice(0, 2000)});
 }
-function listed(one) {
+export function listed(one) {
   const short = common && one.name.startsWith(common) ? `…${one.name.slice(common.length)}` : one.name;
   const whole = short !== one.name && {title: one.name.slice(0, 2000)};
   const name = hasPage(one.id) ? make("a.name", {href: `#${one.id}`}, whole, nameOf(short)) : make("span.name", whole, nameOf(short));
@@ -47,19 +49,19 @@ function listed(one) {
 }
 
 // Converts the backticks around commands and names in swarmperf's sentences to <code> elements.
-const prose = (text) => text.split("`").map((part, i) => i % 2 ? make("code", part) : part);
+export const prose = (text) => text.split("`").map((part, i) => i % 2 ? make("code", part) : part);
 
-const link = (words, address) => /^https?:/.test(address || "") ? make("a", {href: address, rel: "noreferrer"}, words) : words;
-const hashOf = (commit) => commit.slice(0, 7);
+export const link = (words, address) => /^https?:/.test(address || "") ? make("a", {href: address, rel: "noreferrer"}, words) : words;
+export const hashOf = (commit) => commit.slice(0, 7);
 // A run without a commit has the name of its build for a subject.
-const commitOf = ({commit, subject, url}, most = 80) => !commit ? nameOf(subject, most)
+export const commitOf = ({commit, subject, url}, most = 80) => !commit ? nameOf(subject, most)
   : subject.includes(hashOf(commit)) ? link(nameOf(subject, most), url) : [link(hashOf(commit), url), ' "', nameOf(subject, most), '"'];
 
 // A line may break between the words of a command, but not within a word such as --filter.
-const wordsOf = (command) => command.split(" ").map((word, i) => [i > 0 && " ", word.length < 36 ? make("span.whole", word) : word]);
+export const wordsOf = (command) => command.split(" ").map((word, i) => [i > 0 && " ", word.length < 36 ? make("span.whole", word) : word]);
 
 // Lists suggested commands, each with a copy button. If the browser denies access to the clipboard, the button selects the text.
-function steps(list, title = "Next", way = "") {
+export function steps(list, title = "Next", way = "") {
   if (!list?.length) return undefined;
   const copy = (command) => async ({target}) => {
     try {
@@ -77,7 +79,7 @@ function steps(list, title = "Next", way = "") {
 }
 
 // Creates a collapsible section. The content of a collapsed section is only built when it's opened, searched or printed.
-function part(id, title, note, build, open = true) {
+export function part(id, title, note, build, open = true) {
   const node = make("details.part", {id, open}, make("summary", make("h2", title), note && make("span.muted", note)));
   node.fill = () => {
     node.fill = () => {};
@@ -87,3 +89,5 @@ function part(id, title, note, build, open = true) {
   node.addEventListener("toggle", () => { if (node.open) node.fill(); });
   return node;
 }
+
+export const colour = (name) => getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();

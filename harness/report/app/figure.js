@@ -1,13 +1,16 @@
 // Wraps a chart with a caption, a link, and a button that saves it as an image. The chart is drawn when it scrolls into view, and
 // redrawn when the width or the colour scheme changes, and for printing. `draw(width, zoom)` returns an element, with all sizes
 // multiplied by `zoom`.
+import {colour, make} from "./elements.js";
+import {walk} from "./plot.js";
+
 const waiting = new Map();
 const seen = new IntersectionObserver((entries) => {
   for (const {target, isIntersecting} of entries) if (isIntersecting) drawNow(target);
 }, {rootMargin: "300px"});
 
 // Calls `draw` when the element is about to scroll into view.
-function whenSeen(element, draw) {
+export function whenSeen(element, draw) {
   waiting.set(element, draw);
   seen.observe(element);
   return element;
@@ -27,7 +30,7 @@ const resized = new ResizeObserver((entries) => {
   }
 });
 
-function figure({address, title, says, legend, height = 0}, draw) {
+export function figure({address, title, says, legend, height = 0}, draw) {
   const place = make("div.plot", {role: "img", "aria-label": says});
   place.style.minHeight = `${height}px`;
   place.draw = (width = place.clientWidth, zoom = 1) => {
@@ -49,7 +52,7 @@ function figure({address, title, says, legend, height = 0}, draw) {
 }
 
 // Releases the charts inside an element that is no longer shown.
-function forgetFigures(element) {
+export function forgetFigures(element) {
   for (const place of element.querySelectorAll(".plot")) {
     place.firstElementChild?.chart?.destroy();
     resized.unobserve(place);
@@ -57,7 +60,6 @@ function forgetFigures(element) {
   }
 }
 
-const colour = (name) => getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();
 const redraw = (...how) => { for (const place of figures) if (place.isConnected && place.clientWidth) place.draw(...how); };
 matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => redraw());
 
@@ -91,7 +93,7 @@ async function save(title, draw) {
   drawn.chart?.destroy();
   canvas.toBlob((content) => saveFile(`${title.replace(/[^\w.-]+/g, "-").slice(0, 80)}.png`, content));
 }
-function saveFile(name, content) {
+export function saveFile(name, content) {
   const address = URL.createObjectURL(content);
   make("a", {href: address, download: name}).click();
   setTimeout(() => URL.revokeObjectURL(address), 10000);

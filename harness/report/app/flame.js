@@ -1,4 +1,6 @@
 // Draws the flame graph of a profile or of a slowdown's cause, and the parts around it.
+import {link, make, nameOf, prose} from "./elements.js";
+import {table} from "./table.js";
 
 // A click or Enter zooms in on a box, Escape zooms out, and the arrow keys move. `meaning` says what a box's width stands for.
 function flame(root, meaning) {
@@ -64,7 +66,7 @@ function flame(root, meaning) {
 }
 
 // With a `name`, the cause is one of several things on its page, so its flame graph is folded.
-function causeOf(cause, name) {
+export function causeOf(cause, name) {
   if (!cause) return undefined;
   const {text, commit, url, lines, allocations, calls} = cause;
   const graph = calls && flame(calls, "extra time");
@@ -86,7 +88,7 @@ function profileTable(list, paired, heading, label) {
   return rows.length > 0 && table([[heading, "name"], ["Share", "share"], ...times], rows, {label});
 }
 
-function profileOf({answer, versions, cause, lines = [], functions, calls, paired, width = "time"}) {
+export function profileOf({answer, versions, cause, lines = [], functions, calls, paired, width = "time"}) {
   return [make("p", make("b", prose(answer)), make("small", versions)), causeOf(cause),
     profileTable(lines, paired, "Your line, with the libraries that it calls", "Your lines"),
     calls && flame(calls, width),

@@ -1,5 +1,12 @@
 // Charts how throughput scales with the number of agents.
-function growth() {
+import {colour, make, part} from "./elements.js";
+import {facts} from "./facts.js";
+import {figure} from "./figure.js";
+import {lineDashes, platformColour} from "./platforms.js";
+import {coveringScale, penOf, plot} from "./plot.js";
+import {table} from "./table.js";
+
+export function growth() {
   return (facts.growth || []).map(({title, what, lines}, k) => {
     const agents = [...new Set(lines.flatMap(({points}) => points.map(([count]) => count)))].sort((a, b) => a - b), id = `growth-${k}`;
     const says = lines.map(({name, points}) => `${name}: ${points.map(([count, , text]) => `${text} with ${count}`).join(", ")}`).join("; ");

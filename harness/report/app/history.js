@@ -1,5 +1,10 @@
 // Charts the history of a benchmark: its levels, the tolerance as a band, and a vertical line at each commit that changed it.
-function historyView(benchmark, options) {
+import {colour, commitOf, make} from "./elements.js";
+import {dayOf, linesOf, runs, valueOf} from "./facts.js";
+import {figure, forgetFigures} from "./figure.js";
+import {coveringScale, penOf, plot} from "./plot.js";
+
+export function historyView(benchmark, options) {
   if (!benchmark.absolute) return historyChart(benchmark, options);
   const measured = {...benchmark, lines: benchmark.absolute, changes: [], marks: [], tone: "", tolerance: undefined, scaled_to: ""};
   const place = make("div"), show = (isAbsolute) => {
@@ -13,7 +18,7 @@ function historyView(benchmark, options) {
   return place;
 }
 
-function historyChart(benchmark, {height = 230} = {}) {
+export function historyChart(benchmark, {height = 230} = {}) {
   const lines = linesOf(benchmark), places = [...new Set(lines.flatMap(({points}) => points.map(({at}) => at)))].sort((a, b) => a - b);
   if (!places.length) return undefined;
   const position = new Map(places.map((at, i) => [at, i]));

@@ -1,6 +1,11 @@
 // Draws values against a parameter, such as the number of agents. The colour shows the platform, and the dash pattern shows the benchmark.
 // Several lines of one platform get a colour each. A vertical stroke is a 95 % interval.
-function lineChart({id, title, lines, axis, across}) {
+import {axisPosition, fromEarlierRun} from "./bars.js";
+import {make} from "./elements.js";
+import {figure} from "./figure.js";
+import {chartLegend, lineDashes, platformClass} from "./platforms.js";
+
+export function lineChart({id, title, lines, axis, across}) {
   const dashes = lineDashes(lines, lines.map(({name}) => name)), height = 200;
   const hasOnePlatform = lines.every(({platform}) => platform === lines[0].platform), colours = ["native", "node", "browser", "ink"];
   const paint = (line) => (hasOnePlatform && lines.length > 2 ? `platform.${colours[lines.indexOf(line) % colours.length]}` : platformClass(line.platform));

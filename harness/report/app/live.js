@@ -1,7 +1,10 @@
 // Adds the live parts of `watch`: the progress of a session, and this machine's queue. The page reloads when the state changes, but not
 // while text is selected or the keyboard is in use, because the reader would lose their position each second. If swarmperf doesn't
 // respond, the page keeps the last state.
-function progress() {
+import {make, prose} from "./elements.js";
+import {facts} from "./facts.js";
+
+export function progress() {
   if (!facts.live) return undefined;
   const {title, share, steps: stages, every_s: every, agents} = facts.live, lost = make("p.worse", {role: "status"}), then = new Date().toLocaleTimeString("en-GB");
   const isRead = () => !getSelection().isCollapsed || document.querySelector(":focus-visible:not(.detail)");
@@ -21,4 +24,4 @@ function progress() {
     agents && make("p", make("a", {href: "/agents"}, "Running agents")), lost);
 }
 
-const queue = () => facts.live?.queue.length > 0 && make("section.part", make("h2", "Next on this machine"), make("ol", facts.live.queue.map((text) => make("li", prose(text)))));
+export const queue = () => facts.live?.queue.length > 0 && make("section.part", make("h2", "Next on this machine"), make("ol", facts.live.queue.map((text) => make("li", prose(text)))));

@@ -1,11 +1,12 @@
 // Tests the report in Chromium as a reader uses it, with synthetic facts: nothing is fetched, no untrusted text is executed, and the
 // key information is on the first screen. `PAGES=folder node --test page.test.mjs` keeps the pages.
 import assert from "node:assert/strict";
-import {mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync} from "node:fs";
+import {mkdtempSync, readFileSync, rmSync, writeFileSync} from "node:fs";
 import {tmpdir} from "node:os";
 import {dirname, join} from "node:path";
 import {after, before, test as testAnywhere} from "node:test";
 import {fileURLToPath, pathToFileURL} from "node:url";
+import {buildSync} from "esbuild";
 import {chromium} from "playwright-core";
 
 import {browserArguments, findBrowser, whyNoBrowser} from "../../bench/node/browser_path.mjs";
@@ -83,12 +84,11 @@ function plan() {
       {...common, id: "chart-4", category: "Swarm", title: "Memory"}]};
 }
 
-// Joins the files as harness/report/html.cpp does.
+// Bundles and joins the files as harness/CMakeLists.txt and harness/report/html.cpp do.
+const script = buildSync({entryPoints: [join(here, "main.js")], bundle: true, minify: true, format: "esm", write: false}).outputFiles[0].text;
+const style = ["../../../node_modules/uplot/dist/uPlot.min.css", "charts.css", "style.css"].map((file) => readFileSync(join(here, file), "utf8")).join("\n");
 function write(name, facts) {
-  const uplot = {".css": "uPlot.min.css", ".js": "uPlot.iife.min.js"};
-  const joined = (ending) => [`../../../node_modules/uplot/dist/${uplot[ending]}`, ...readdirSync(here).filter((file) => file.endsWith(ending)).sort()]
-    .map((file) => readFileSync(join(here, file), "utf8")).join("\n");
-  const marks = {title: facts.title, nonce: "n1", style: joined(".css"), script: joined(".js"), facts: JSON.stringify(facts).replaceAll("<", "\\u003c"),
+  const marks = {title: facts.title, nonce: "n1", style, script, facts: JSON.stringify(facts).replaceAll("<", "\\u003c"),
     meta: `<meta http-equiv="Content-Security-Policy" content="default-src 'none'; img-src data: blob:; style-src-elem 'nonce-n1'; style-src-attr 'unsafe-inline'; script-src 'nonce-n1'">`,
     header: `<p class="kicker">sample</p><h1><span class="worse">${facts.title}</span></h1><p class="grounds">One sentence.</p>`,
     plain: `<table class="plain"><tr><th scope="row">BM_0</th><td class="worse">+48 %</td></tr></table>`};

@@ -1,4 +1,9 @@
 // Compares implementations and platforms, for a project that doesn't declare its charts.
+import {barChart} from "./bars.js";
+import {make} from "./elements.js";
+import {facts} from "./facts.js";
+import {collator} from "./table.js";
+
 const usuallyShown = 16;
 
 function ratioCard({id, title, note, rows, ratio = undefined}) {
@@ -15,7 +20,7 @@ function ratioCard({id, title, note, rows, ratio = undefined}) {
   return section;
 }
 
-function peers() {
+export function peers() {
   const all = facts.peers || [], note = "How many times as fast, at the size where ours does worst";
   const rowsOf = (some, nameFor) => [...new Set(some.map(nameFor))].map((name) => ({name, bars: some.filter((one) => nameFor(one) === name)
     .sort((a, b) => collator.compare(a.platform, b.platform)).map((one) => ({platform: one.platform, value: one.times, text: `${Number(one.times.toPrecision(3))}×`,
@@ -27,7 +32,7 @@ function peers() {
   ];
 }
 
-function platforms() {
+export function platforms() {
   const rows = (facts.platforms || []).map(({name, case: which, values}) => ({name, bars: values.map(([platform, text, value]) => ({platform, text, value, details: which}))}));
   return ratioCard({id: "platforms", title: "Native, Node and browser", note: "How many times as long as the first", rows});
 }

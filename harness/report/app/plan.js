@@ -1,10 +1,15 @@
 // Shows the answers at the top of the page, and the charts that the project declares, by category.
-function answers() {
+import {barChart} from "./bars.js";
+import {make} from "./elements.js";
+import {facts} from "./facts.js";
+import {lineChart} from "./lines.js";
+
+export function answers() {
   return facts.answers?.length > 0 && make("section.answers", facts.answers.map(({question, answer, tone, text, to}) =>
     make("a.card", {href: `#${to}`}, make("span", question), make(`b.${tone}`, answer), make("small", text))));
 }
 
-function declaredCharts() {
+export function declaredCharts() {
   const charts = facts.charts || [];
   const card = (chart) => make("section.card", {id: chart.id}, make("h3", chart.title),
     make("p.muted", [chart.ratio && "How many times as fast", chart.note, !chart.ratio && chart.axis?.log && "Logarithmic scale"].filter(Boolean).join(". ")),

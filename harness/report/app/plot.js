@@ -1,5 +1,8 @@
 // Helpers for all uPlot charts: axes, colours, drawing text on the canvas, and navigation by mouse or keyboard.
-function plot(width, height, zoom, {series, axes: [across, up], hooks, padding, ...rest}, data) {
+import uPlot from "uplot";
+import {colour, make} from "./elements.js";
+
+export function plot(width, height, zoom, {series, axes: [across, up], hooks, padding, ...rest}, data) {
   const paint = colour("muted"), font = `${11 * zoom}px system-ui, "DejaVu Sans", sans-serif`;
   const axis = {stroke: paint, font, ticks: {show: false}, gap: 6 * zoom};
   const holder = make("div.chart");
@@ -17,7 +20,7 @@ function plot(width, height, zoom, {series, axes: [across, up], hooks, padding, 
 // Returns uPlot's `range` and `splits` for a scale that begins and ends at a tick, so that every value can be read off.
 // It has about `steps` steps. `extent` returns the lowest and the highest value that the chart draws. Most charts have fixed-point
 // integers, which need no step below 1.
-function coveringScale(steps, extent = (chart, low, high) => [low, high], minStep = 1) {
+export function coveringScale(steps, extent = (chart, low, high) => [low, high], minStep = 1) {
   let ticks = [];
   const range = (chart, low, high) => {
     const [least, most] = extent(chart, low ?? 0, high ?? 0), rough = Math.max(minStep, (most - least || Math.abs(most) / 5) / Math.max(2, steps));
@@ -30,7 +33,7 @@ function coveringScale(steps, extent = (chart, low, high) => [low, high], minSte
 }
 
 // Returns functions that draw on a chart's canvas in device pixels. `to` holds the bounds of the plot area.
-function penOf(chart, zoom) {
+export function penOf(chart, zoom) {
   const {ctx, bbox: {left, top, width, height}} = chart, ratio = devicePixelRatio * zoom;
   // uPlot caches the font that it last set, so that font has to be restored.
   const inFont = (bold, act) => {
@@ -94,7 +97,7 @@ function penOf(chart, zoom) {
 }
 
 // The arrow keys move from point to point, + and - zoom, and Escape resets the zoom.
-function walk(chart, event) {
+export function walk(chart, event) {
   if (!chart) return;
   const [x] = chart.data, {min, max} = chart.scales.x, now = chart.cursor.idx ?? x.length;
   if (event.key === "ArrowLeft" || event.key === "ArrowRight") {

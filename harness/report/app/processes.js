@@ -1,7 +1,13 @@
 // Draws each process of the newest run as a point. The wider the spread, the less stable the benchmark is.
+import {counted, make} from "./elements.js";
+import {processes} from "./facts.js";
+import {figure, whenSeen} from "./figure.js";
+import {everyLaunch} from "./results.js";
+import {strip, stripAxis, stripScale} from "./strip.js";
+
 const asStrip = (one) => ({...one, tolerance: 0, middle: 0, tone: "", unit: " %", what: "process"});
 
-function withProcesses({columns, rows, ...more}) {
+export function withProcesses({columns, rows, ...more}) {
   const known = new Map(processes.map((one) => [one.id, asStrip(one)]));
   if (!known.size) return {columns, rows, ...more};
   const width = 220, scale = stripScale([...known.values()]), after = columns.findIndex(([title]) => title === "Median") + 1;
@@ -15,7 +21,7 @@ function withProcesses({columns, rows, ...more}) {
 }
 
 // Charts the processes of one benchmark, in its own unit.
-function everyProcess({id, name, launches}) {
+export function everyProcess({id, name, launches}) {
   const title = `${name.slice(0, 200)}: every process`, count = launches.after.length;
   return figure({address: id, title, height: 180, says: `${counted(count, "process")}, in the order measured`,
     legend: "Every process of the newest run, in the order measured"}, (width, zoom) => everyLaunch({launches}, width, zoom));

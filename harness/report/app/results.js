@@ -1,5 +1,13 @@
 // Shows the results of a comparison, each with its pairs: the causes first, then the possible changes, and one line for the rest.
-function allResults() {
+import {colour, common, counted, link, listed, make, nameOf, part, steps} from "./elements.js";
+import {facts, results} from "./facts.js";
+import {figure} from "./figure.js";
+import {causeOf} from "./flame.js";
+import {coveringScale, penOf, plot} from "./plot.js";
+import {strip, stripAxis, stripLegend, stripScale} from "./strip.js";
+import {table} from "./table.js";
+
+export function allResults() {
   if (!results.length) return [];
   const calm = results.filter(({word}) => ["same", "new", "skipped"].includes(word)), others = results.filter((one) => !calm.includes(one));
   const scale = results.some(({pairs}) => pairs?.length) && stripScale(results), isShort = calm.length <= 12 && !others.length, first = isShort ? calm : others;
@@ -22,7 +30,7 @@ function allResults() {
 }
 
 // Nobody should accept a slowdown because that's what is offered, so only the commands that look for its cause are in sight.
-function searchOrAccept(list = [], id = "") {
+export function searchOrAccept(list = [], id = "") {
   const searches = list.filter(([, command]) => /^swarmperf (?!accept|regressions accept|gate$)/.test(command)), rest = list.filter((step) => !searches.includes(step));
   return [steps(searches, "", "flat"), rest.length > 0 && part(id, "If this is intended", "", () => steps(rest, ""), false)];
 }
@@ -45,7 +53,7 @@ function pairsTable(some, scale, label) {
 }
 
 // Shows the details of one result: its pairs, its runs in the order measured, and other metrics.
-function oneResult(one) {
+export function oneResult(one) {
   const scale = one.pairs?.length > 0 && stripScale([one]), name = one.name.slice(0, 200);
   const chance = one.low !== null && one.low === one.high ? "" : `${facts.chance || ""} `;  // an exact change has no interval
   const draw = (width) => {
@@ -64,7 +72,7 @@ function oneResult(one) {
   ];
 }
 
-function everyLaunch({launches: {unit, decimals, before, after}, tone = undefined}, width, zoom) {
+export function everyLaunch({launches: {unit, decimals, before, after}, tone = undefined}, width, zoom) {
   const places = Array.from({length: Math.max(before.length, after.length)}, (_, i) => i + 1), column = (values) => places.map((i) => values[i - 1] ?? null);
   const series = ["base", tone || "ink"].map(colour).map((paint) => ({stroke: paint, width: 1, points: {show: true, fill: paint, stroke: paint}}));
   const unitAbove = (chart) => {

@@ -1,6 +1,8 @@
 // Implements the search field for benchmarks, commits and authors. It keeps the cards and rows that contain every word (!word excludes),
 // and expands the tables that have matches. The query is kept in the URL, ?find=…, so that a result can be shared.
-function search(overview) {
+import {make} from "./elements.js";
+
+export function search(overview) {
   const statusLine = make("span", {role: "status"});
   const field = make("input", {type: "search", id: "find", title: "!word excludes", autocomplete: "off"});
   const before = new Map(), texts = new Map();

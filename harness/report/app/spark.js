@@ -1,4 +1,8 @@
 // Draws a history as a sparkline. All sparklines share one scale, so that equal heights mean equal changes in every row.
+import {make} from "./elements.js";
+import {benchmarks, linesOf, runs} from "./facts.js";
+import {whenSeen} from "./figure.js";
+
 const spark = (() => {
   const width = 300, height = 40, edge = 4;
   const middleOf = ({tolerance, lines}, values) => tolerance ? (tolerance.low + tolerance.high) / 2 : lines.length ? [...values].sort((a, b) => a - b)[values.length >> 1] : 1;
@@ -27,3 +31,8 @@ const spark = (() => {
       make("path", {d: path}), dots.map(([at, tone, {value}]) => make(`circle.${tone}`, {cx: across(at), cy: down(value), r: 3.5})));
   };
 })();
+
+export const drawnLater = (benchmark) => {
+  const place = make("span.sparks");
+  return whenSeen(place, () => place.replaceChildren(spark(benchmark)));
+};

@@ -1,6 +1,8 @@
 // Draws a strip plot: the change of each pair as a point, over the tolerance band. The plot shows why the verdict is slower, same or unsure.
 // The scale is linear within the tolerance and logarithmic far from it, so that 3 % and 900 % both fit.
-function stripScale(some) {
+import {counted, make} from "./elements.js";
+
+export function stripScale(some) {
   const own = some.filter((one) => one.pairs?.length), unit = own[0]?.unit, alike = own.filter((one) => one.unit === unit);
   const spans = alike.map(({tolerance}) => tolerance).filter(Boolean).sort((a, b) => a - b);
   const all = alike.flatMap(({pairs, low, high}) => [...pairs, low, high]).filter(Number.isFinite);
@@ -17,9 +19,9 @@ function stripScale(some) {
   return {unit, at, marks: marks.filter((value) => value <= ends[0] && value >= ends[1])};
 }
 
-const stripLegend = (chance) => ["● one pair  ", make("span.key.middle"), ` ${chance || "95 % interval"}  `, make("span.key.band"), " tolerance"];
+export const stripLegend = (chance) => ["● one pair  ", make("span.key.middle"), ` ${chance || "95 % interval"}  `, make("span.key.band"), " tolerance"];
 
-function stripAxis(scale, width) {
+export function stripAxis(scale, width) {
   let taken = [];
   const signed = (value) => `${value > 0 ? "+" : value < 0 ? "−" : ""}${Number(Math.abs(value).toPrecision(3))}${scale.unit}`;
   const words = scale.marks.filter((value) => {
@@ -31,7 +33,7 @@ function stripAxis(scale, width) {
     words.map((value) => make("text", {x: width * scale.at(value), y: 12, "text-anchor": "middle"}, signed(value))));
 }
 
-function strip(result, scale, width, height = 34) {
+export function strip(result, scale, width, height = 34) {
   const {pairs, tolerance, middle, low, high, tone, unit, what = "pair"} = result, x = (value) => Number((width * scale.at(value)).toFixed(1));
   const says = `${counted(pairs.length, what)} from ${Math.min(...pairs)} to ${Math.max(...pairs)}${unit}${tolerance ? `; tolerance ${tolerance}${unit}` : ""}`;
   const ends = [low ?? -Infinity, high ?? Infinity].map((value) => Math.min(width, Math.max(0, Number.isFinite(value) ? x(value) : value)));

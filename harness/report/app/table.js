@@ -1,6 +1,9 @@
 // Builds sortable tables. Clicking a column's title sorts by it, and clicking again reverses the order. Long tables show their first 25
 // rows until the reader expands or searches them. A cell is a text, an element, or [text, sort key, tone, address].
-const collator = new Intl.Collator("en", {numeric: true});
+import {link, make, nameOf, part} from "./elements.js";
+import {facts, hasPage} from "./facts.js";
+
+export const collator = new Intl.Collator("en", {numeric: true});
 
 function cell(value, [title, kind]) {
   const [shown, , tone, to] = Array.isArray(value) ? value : [value];
@@ -14,7 +17,7 @@ function keyOf(value) {
 }
 
 /** @param {any[]} columns @param {any[][]} rows @param {{label?: string, more?: any, kind?: string}} [options] */
-function table(columns, rows, {label, more, kind = "labelled"} = {}) {
+export function table(columns, rows, {label, more, kind = "labelled"} = {}) {
   const body = make("tbody"), lines = rows.map((cells) => ({cells, row: make("tr", cells.map((value, i) => cell(value, columns[i])))}));
   body.append(...lines.map(({row}) => row));
   const heads = columns.map(([title, kind], i) => make(`th.${kind}`, {scope: "col"},
@@ -32,5 +35,5 @@ function table(columns, rows, {label, more, kind = "labelled"} = {}) {
     cut && make("button.all", {type: "button", click: () => node.classList.remove("cut")}, `Show all ${rows.length.toLocaleString("en")}`), more && make("p.muted", more));
 }
 
-const tablePart = ({id, title, note, columns, rows, more}) =>
+export const tablePart = ({id, title, note, columns, rows, more}) =>
   part(id, title, note, () => table(columns, rows, {label: title, more}), rows.length <= 12 || facts.kind === "index" || Boolean(facts.live));

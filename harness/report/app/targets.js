@@ -1,4 +1,10 @@
 // Shows the targets of a run: the must-haves, the other misses, every target as a point, and the history of the score.
+import {colour, counted, make, part, prose, wordsOf} from "./elements.js";
+import {facts} from "./facts.js";
+import {figure} from "./figure.js";
+import {plot} from "./plot.js";
+import {table} from "./table.js";
+
 /** @type {[number, string][]} */
 const ticksOfTimes = [[0.01, "100 times worse"], [0.1, "10 times worse"], [1, "target"], [10, "10 times better"], [100, "100"], [1000, "1,000"], [10000, "10,000"]];
 const statusOf = {
@@ -12,7 +18,7 @@ const statusOf = {
 // Met targets come last.
 const urgencyOf = ({status}) => (status === "met" ? 9 : statusOf[status].order);
 
-function mustHaves() {
+export function mustHaves() {
   if (facts.targets?.must_haves) return make("section.card", {id: "must-haves"}, make("h2", "Must-haves"), platformTable(facts.targets));
   const rows = (facts.targets?.list || []).filter(({tier, repeats}) => tier === 1 && !repeats);
   rows.sort((a, b) => urgencyOf(a) - urgencyOf(b));
@@ -20,7 +26,7 @@ function mustHaves() {
 }
 
 // Only the first group is open, because it has the work that's left.
-function otherMisses() {
+export function otherMisses() {
   const {list, groups = []} = facts.targets || {};
   const shown = groups.map(({name, targets}) => ({name, rows: targets.map((i) => list[i]).filter(({tier}) => tier > 1)})).filter(({rows}) => rows.length > 0);
   return shown.length > 0 && make("section.card", {id: "misses"}, make("h2", "Other targets that aren't met"), shown.map(({name, rows}, i) =>
@@ -31,7 +37,7 @@ function otherMisses() {
 const reasonOf = (one) => one.limited_by && make("span.reason", one.limited_by);
 const restOfNote = ({note, limited_by: reason = ""}) => reason && note.startsWith(reason) ? note.slice(reason.length).replace(/^; /, "") : note;
 
-function eachTarget() {
+export function eachTarget() {
   const {list = [], text, rest} = facts.targets || {}, title = `${text}${rest}`;
   const legend = make("span", "Each point is a target: ", make("span.better", "● met"), ", ", make("span.worse", "● missed"),
     list.some(({status}) => status === "unsure") && ", ● unsure", ", ○ not measured yet");
@@ -110,7 +116,7 @@ function targetTable(list) {
   }), {label: "All targets"});
 }
 
-function score() {
+export function score() {
   const {scores = [], earlier = []} = facts.targets || {};
   if (!scores.length) return undefined;
   const values = earlier.map(([, score]) => parseFloat(score));

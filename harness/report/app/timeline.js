@@ -1,7 +1,13 @@
 // Begins the page of a history: a table of what changed at which commit, and then the charts of each category of benchmarks.
+import {commitOf, common, counted, hashOf, listed, make, nameOf, part} from "./elements.js";
+import {benchmarks, facts, linesOf, runs} from "./facts.js";
+import {historyChart} from "./history.js";
+import {changeOf} from "./slowdowns.js";
+import {drawnLater} from "./spark.js";
+import {table} from "./table.js";
 
 // Lists open slowdowns first, and otherwise the newest change. A speed-up that only undid a slowdown stands in that one's row.
-function timeline() {
+export function timeline() {
   const most = 12, isOpen = ({one, change}) => change.tone === "worse" && one.tone === "worse" && change.fixed === undefined;
   const isGain = (one, change) => one.tone === "better" && change === one.changes.findLast(({counts}) => counts);
   const rows = benchmarks.flatMap((one) => one.changes
@@ -29,7 +35,7 @@ function chartedHistories() {
 }
 
 // A name's first part is its category. A larger history only gets the table of all benchmarks.
-function hasCategories() {
+export function hasCategories() {
   const charted = chartedHistories();
   return Boolean(facts.is_backfill) && charted.length > 1 && charted.length <= 80;
 }
@@ -37,7 +43,7 @@ function hasCategories() {
 const groupedBy = (list, keyOf) => [...new Set(list.map(keyOf))].map((key) => list.filter((one) => keyOf(one) === key));
 
 // Each category charts its benchmarks that changed. If that leaves out a platform, the first benchmark that has it gets a chart, too.
-function historyByCategory() {
+export function historyByCategory() {
   if (!hasCategories()) return undefined;
   const all = chartedHistories().sort((a, b) => a.name.localeCompare(b.name, "en", {numeric: true}) || a.platform.localeCompare(b.platform));
   const figures = groupedBy(all, ({name, metric}) => `${name}\n${metric}`);
@@ -63,4 +69,13 @@ function steadyBenchmarks(histories) {
   const steady = groupedBy(histories, ({name}) => name);
   const row = (own) => make("li", listed({...own[0], about: ""}), own.map((one) => [make("small", one.about || one.platform), drawnLater(one), make("b", one.value)]));
   return steady.length > 0 && make("section.card", {id: "steady"}, make("h2", `No change in ${counted(steady.length, "benchmark")}`), make("ul.overview", steady.map(row)));
+}
+
+// Lists every benchmark, starting with those that changed.
+export function allBenchmarks() {
+  const newest = (one) => (linesOf(one).at(-1)?.points.at(-1)?.value ?? 0) / 10 ** one.decimals;
+  const rowOf = (one) => [listed(one), drawnLater(one), changeOf(one.tone, one.change, one.since && `since ${one.since}`), [one.value, newest(one)]];
+  return part("benchmarks", "All benchmarks", common && `… is ${common}`, () => table(
+    [["Benchmark", "name"], ["History", "drawn"], ["Change", "number"], ["Newest", "number"]], benchmarks.map(rowOf), {label: "All benchmarks", kind: "stacked"}),
+  !hasCategories());
 }

@@ -1,8 +1,13 @@
 // Builds the detail page of a benchmark, at #id, with everything that the report has about it.
-const paged = new Set([...benchmarks, ...results, ...profiles, ...processes].map(({id}) => id));
-const hasPage = (id) => paged.has(id);
+import {commitOf, make, nameOf, part, signs} from "./elements.js";
+import {benchmarks, dayOf, linesOf, processes, profiles, results, runs, valueOf} from "./facts.js";
+import {causeOf, profileOf} from "./flame.js";
+import {historyView} from "./history.js";
+import {everyProcess} from "./processes.js";
+import {oneResult, searchOrAccept} from "./results.js";
+import {table} from "./table.js";
 
-function benchmarkPage(id) {
+export function benchmarkPage(id) {
   const [own, compared, where, alone] = [benchmarks, results, profiles, processes].map((list) => list.filter((one) => one.id === id));
   const {name, about} = [...own, ...compared, ...where, ...alone][0], commands = new Map([...own, ...compared].flatMap((one) => one.steps).map((step) => [step[1], step]));
   return [

@@ -1,4 +1,23 @@
 // Assembles the page, routes by the URL's hash, and handles the keys: / searches, j and k move between benchmarks, Escape goes back.
+import {benchmarkPage} from "./benchmark_page.js";
+import {branchSwitch} from "./branches.js";
+import {commits, comparison} from "./compare.js";
+import {breakable, counted, listed, make, nameOf, part, prose, steps} from "./elements.js";
+import {benchmarks, facts, hasPage, paged, profiles, results, runs} from "./facts.js";
+import {forgetFigures, saveFile} from "./figure.js";
+import {profileOf} from "./flame.js";
+import {growth} from "./growth.js";
+import {progress, queue} from "./live.js";
+import {peers, platforms} from "./peers.js";
+import {answers, declaredCharts} from "./plan.js";
+import {withProcesses} from "./processes.js";
+import {allResults} from "./results.js";
+import {search} from "./search.js";
+import {blocks} from "./slowdowns.js";
+import {table, tablePart} from "./table.js";
+import {eachTarget, mustHaves, otherMisses, score} from "./targets.js";
+import {allBenchmarks, hasCategories, historyByCategory, timeline} from "./timeline.js";
+
 const notes = (urgent) => (facts.notes || []).filter((note) => Boolean(note.urgent) === urgent);
 const noted = (list) => make("ul", list.map(({code, subject, text}) =>
   make("li", make("span.muted", `${code} `), subject && [make("b", nameOf(subject)), ": "], prose(text))));

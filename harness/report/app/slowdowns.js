@@ -1,9 +1,15 @@
 // Shows the slowdowns, grouped by the commit that caused them. The largest slowdown gets a chart and next steps, and the others are listed below it.
 // If there are many commits, only the first is expanded, and the others form a list with sparklines.
+import {commitOf, hashOf, listed, make, nameOf, signs, steps} from "./elements.js";
+import {benchmarks, facts, runs} from "./facts.js";
+import {causeOf} from "./flame.js";
+import {historyView} from "./history.js";
+import {drawnLater} from "./spark.js";
+import {table} from "./table.js";
 
 // The colour comes from the block, because one benchmark may be slower on one machine and faster on another.
 const ways = {slower: "worse", accepted: "worse", faster: "better", changed: ""};
-function blocks(id, open = true) {
+export function blocks(id, open = true) {
   const list = facts[id] || [], tone = ways[id];
   return list.map((block, i) => {
     const [first, ...others] = block.entries, benchmark = benchmarks[first.benchmark];
@@ -40,17 +46,4 @@ function rowOf({benchmark: at, change, was, before, after}, tone) {
   const benchmark = benchmarks[at];
   return [listed(benchmark), drawnLater(benchmark), changeOf(tone, change, was && `was ${was}`), `${before} → ${after}`];
 }
-const changeOf = (tone, change, note) => [make("b", signs[tone], change, note && make("small", note)), parseFloat(change.replace("−", "-")) || 0, tone];
-const drawnLater = (benchmark) => {
-  const place = make("span.sparks");
-  return whenSeen(place, () => place.replaceChildren(spark(benchmark)));
-};
-
-// Lists every benchmark, starting with those that changed.
-function allBenchmarks() {
-  const newest = (one) => (linesOf(one).at(-1)?.points.at(-1)?.value ?? 0) / 10 ** one.decimals;
-  const rowOf = (one) => [listed(one), drawnLater(one), changeOf(one.tone, one.change, one.since && `since ${one.since}`), [one.value, newest(one)]];
-  return part("benchmarks", "All benchmarks", common && `… is ${common}`, () => table(
-    [["Benchmark", "name"], ["History", "drawn"], ["Change", "number"], ["Newest", "number"]], benchmarks.map(rowOf), {label: "All benchmarks", kind: "stacked"}),
-  !hasCategories());
-}
+export const changeOf = (tone, change, note) => [make("b", signs[tone], change, note && make("small", note)), parseFloat(change.replace("−", "-")) || 0, tone];
