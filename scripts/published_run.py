@@ -48,13 +48,15 @@ def result_of(target: Facts) -> dict[str, str]:
 
 
 def must_have_rows(targets: Facts) -> list[Facts]:
+    """The manual gives two must-haves one row if they only differ in their platform."""
     table = targets["must_haves"]
-    rows = []
+    rows: dict[tuple[str, str], Facts] = {}
     for row in table["rows"]:
         target = targets["list"][row["target"]]
         cells = {PLATFORM_NAMES[platform]: result_of(cell) for platform, cell in zip(table["platforms"], row["cells"], strict=True) if cell}
-        rows.append({"title": target["title"], "limit": target["limit"], "results": cells or {"any": result_of(target)}})
-    return rows
+        title, limit = target["title"].removesuffix(" under Node"), target["limit"]
+        rows.setdefault((title, limit), {"title": title, "limit": limit, "results": {}})["results"] |= cells or {"any": result_of(target)}
+    return list(rows.values())
 
 
 def summarise(facts: Facts, node_version: str) -> Facts:

@@ -31,7 +31,7 @@ void Common::add_repository(App app) {
       [this](const std::string& address) {
         repository = harness::masked(address.substr(0, address.find_last_not_of('/') + 1));
       },
-      "web address of the repository, to link its commits: https://github.com/you/project");
+      "web address of the repository, to link its commits (default: that of origin)");
 }
 
 void Common::add_output(App app) {

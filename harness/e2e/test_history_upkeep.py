@@ -31,6 +31,7 @@ def test_a_gate_and_a_backfill_open_one_regression_that_a_plain_run_leaves_alone
     scripted.state(slower, "only measured by run", 1000)
     slower.call("run")
     assert "H607" in slower.call("trend").out and open_regressions(slower) == ["work"]
+    assert slower.call("report").code == 0 and '"code":"H607"' in (slower.folder / "report.html").read_text()
 
 
 def test_a_line_follows_a_rename(slower):

@@ -256,6 +256,16 @@ def test_the_job_fetches_a_submodule_that_only_the_base_has(project, tmp_path):
     assert result.code == 1 and "was not fetched" not in result.out + result.err, result.out + result.err
 
 
+def test_a_report_links_its_commits_to_the_origin_without_its_credentials(project, tmp_path):
+    base = commit(project, BASE)
+    assert project.call("gate", "--base", base).code == 0
+    project.git("remote", "add", "origin", "https://ann:opensesame@example.org/a/b.git")
+    project.environment["GIT_ALLOW_PROTOCOL"] = "file"
+    assert project.call("report", "--out", tmp_path / "page.html").code == 0
+    page = (tmp_path / "page.html").read_text()
+    assert f"https://example.org/a/b/commit/{base}" in page and "opensesame" not in page
+
+
 def test_a_server_without_https_only_costs_the_reports_links(project, tmp_path):
     assert project.call("gate", "--base", commit(project, BASE)).code == 0
     result = project.call("report", "--repository", "http://example.org/a/b", "--out", tmp_path / "page.html")

@@ -25,10 +25,14 @@ json cause_json(const Cause& cause, const ReportData& report) {
   for (const std::string& line : cause.lines_before) add_line(line);
   if (cause.line > 0) add_line(cause.indented_line.empty() ? cause.line_text : cause.indented_line);
   for (const std::string& line : cause.lines_after) add_line(line);
+  json suspects = json::array();
+  for (const Suspect& suspect : cause.suspects)
+    suspects.push_back(pair(visible(location_text(suspect)), visible(suspect.text)));
   return {{"text", visible(cause_text(place))},
           {"commit", visible(commit_text(cause))},
           {"url", cause.commit ? commit_address(report, cause.commit->id) : ""},
           {"lines", std::move(lines)},
+          {"suspects", std::move(suspects)},
           {"allocations", ""},
           {"calls", nullptr}};
 }

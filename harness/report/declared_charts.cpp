@@ -14,6 +14,7 @@
 #include "harness/report/chart_axis.h"
 #include "harness/report/json_helpers.h"
 #include "harness/report/plan.h"
+#include "harness/report/target_text.h"
 #include "harness/targets/places.h"
 #include "harness/targets/target.h"
 #include "harness/text/metric_direction.h"
@@ -76,6 +77,9 @@ json chart_bar(const ChartValue& value, const Budget& row, const Plan& plan, std
     for (const std::optional<double>& end : {limits.lo, limits.hi}) {
       if (end) add_mark("target", *end, "target " + limits.text);
     }
+    // The axis has MiB, but the must-haves have the MB in which a limit is written.
+    if (r.unit == "B" && has_other_unit(*r.value, r.unit, target->target))
+      bar["text"] = chart_value_text(*r.value, r.unit) + " = " + in_unit_of_limit(*r.value, r.unit, target->target);
   }
   bar["marks"] = std::move(marks);
   return bar;

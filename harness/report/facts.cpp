@@ -16,6 +16,7 @@
 #include "harness/report/other_branches.h"
 #include "harness/report/sections.h"
 #include "harness/report/time_axis.h"
+#include "harness/report/web_address.h"
 #include "harness/runs/across_machines.h"
 #include "harness/runs/session_details.h"
 #include "harness/stats/contrast.h"
@@ -43,6 +44,12 @@ json common_facts(const char* kind, const ReportOptions& options) {
           {"kicker", json::array()},
           {"headline", json::array()},
           {"grounds", json::array()}};
+}
+
+ReportOptions with_repository(ReportOptions options) {
+  if (options.repository.empty() && !options.project.empty())
+    options.repository = web_address_of_origin(options.project);
+  return options;
 }
 
 void append_headline(json& page, const std::string& text, const char* tone = "") {
@@ -149,7 +156,12 @@ void add_history_headline(const ReportData& report, json& page) {
     page["kicker"].push_back(visible(std::filesystem::path(report.options.project).filename().string()));
   page["kicker"].push_back(number_of(names.size(), "benchmark"));
   page["kicker"].push_back(TimeAxis(report).extent());
-  const bool has_targets = add_targets_headline(page);
+  // A finding about the whole history says what the charts leave out, so it's in sight.
+  for (const Finding& f : report.trends.findings)
+    page["notes"].push_back(
+        {{"code", f.code}, {"subject", visible(f.subject)}, {"text", visible(f.text)}, {"urgent", f.subject.empty()}});
+  // Slowdowns come before targets, and targets before the news that nothing is slower.
+  const bool has_targets = result.slower.empty() && add_targets_headline(page);
   if (longest < trend::fewest_points && result.slower.empty() && result.accepted.empty()) {
     if (!has_targets)
       append_headline(page, fmt::format("{} in {}", number_of(names.size(), "benchmark"), number_of(longest, "run")));
@@ -161,6 +173,9 @@ void add_history_headline(const ReportData& report, json& page) {
   if (has_targets) append_headline(page, ". ");
   append_headline(page, trend::headline(report.trends, result), result.slower.empty() ? "" : worse);
   for (const std::string& sentence : trend::grounds(report.trends, result)) add_supporting_sentence(page, sentence);
+  if (result.slower.empty() || !page.contains("targets")) return;
+  append_headline(page, ". ");
+  add_targets_headline(page);
 }
 
 // Names the benchmarks that failed in the newest run. Their targets alone would only say "not measured yet".
@@ -319,7 +334,8 @@ json facts_so_far(Store& store, const Session& session, const std::vector<Verdic
   return page;
 }
 
-json facts(Store& store, const ReportOptions& options) {
+json facts(Store& store, const ReportOptions& given) {
+  const ReportOptions options = with_repository(given);
   const FileTextScope for_page;
   std::optional<ReportData> found = load_report_data(store, options);
   if (found && found->measured.session.kind == SessionKind::profile) return profile_page(*found);
@@ -356,7 +372,8 @@ json facts(Store& store, const ReportOptions& options) {
 }
 
 std::optional<json> facts_of_two(Store& store, const std::string& before, const std::string& after,
-                                 const ReportOptions& options) {
+                                 const ReportOptions& given) {
+  const ReportOptions options = with_repository(given);
   const FileTextScope for_page;
   const std::vector<Session> sessions = store.sessions();
   const auto commits = two_commits(sessions, before, after);

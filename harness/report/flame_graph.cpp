@@ -77,14 +77,16 @@ json json_of_box(const std::string& box, const FlameNode& node, double share, do
     callees_share += callee.second.share;
   }
   std::ranges::stable_sort(order, std::greater(), [](const auto* callee) { return callee->second.share; });
-  // If some callees changed in the other direction, the rest has to shrink to fit.
+  // If some callees changed in the other direction, the others' boxes have to shrink to fit. They keep their times,
+  // which the tables have, too.
   const double scale = share / std::max(callees_share, node.share);
   json inner = json::array();
-  double digits_left = digits;
+  const bool exceed_caller = callees_share > node.share * (1 + 1e-9);
+  double digits_left = exceed_caller ? std::round(callees_share * style.total_digits) : digits;
   for (const auto* callee : order) {
     const double part = callee->second.share * scale;
     if (part < min_width) break;
-    const double part_digits = std::min(digits_left, std::round(part * style.total_digits));
+    const double part_digits = std::min(digits_left, std::round(callee->second.share * style.total_digits));
     digits_left -= part_digits;
     inner.push_back(json_of_box(callee->first, callee->second, part, part_digits, style));
   }
@@ -129,6 +131,8 @@ json flame_graph(const std::vector<FlameStack>& stacks, double total_s, const st
   const FlameStyle style{sign, culprit, scale.unit, decimals, std::round(total * std::pow(10, decimals))};
   json graph = json_of_box("all", all, 1, style.total_digits, style);
   graph["kind"] = "runtime";
+  if (std::ranges::any_of(stacks, [](const FlameStack& stack) { return stack.share < 0; }))
+    graph["has_opposites"] = true;
   return graph;
 }
 

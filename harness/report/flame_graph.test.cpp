@@ -60,11 +60,13 @@ TEST(FlameGraph, HasNoNegativeTimesAndKnowsEachKindOfCode) {
                                           {{"example.org/shop.Clean", "example.org/shop.Spin"}, -0.3},
                                           {{"[garbage collector]_[r]"}, 0.2}},
                                          50e-6, "+");
-  expect_callees_to_fit(all);
   const nlohmann::json &own = all["inner"][0], &collector = all["inner"][1];
   EXPECT_EQ((nlohmann::json{own["name"], own["kind"], own["change"]}), (nlohmann::json{"shop.Clean", "own", "+40 µs"}));
   ASSERT_EQ(own["inner"].size(), 1);
   EXPECT_EQ(own["inner"][0]["kind"], "library");
+  EXPECT_EQ(own["inner"][0]["change"], "+55 µs") << "as in the table of functions";
+  EXPECT_EQ(own["inner"][0]["share"], own["share"]) << "its box still fits";
+  EXPECT_EQ(all["has_opposites"], true);
   EXPECT_EQ(collector["name"], "[garbage collector]");
   EXPECT_EQ(collector["kind"], "runtime");
 }

@@ -186,7 +186,6 @@ json chart_of(std::vector<const SeriesHistory*> histories, const ReportData& rep
   }
   json out = {{"better", direction_of(series) ? json(series.better) : json("")},
               {"value", value_text(values.back(), shown_unit(series))},
-              {"platform", visible(series.lane)},
               {"metric", visible(shown_metric(series))},
               {"primary", series.primary},
               {"noise", noise_of(measured, series)},

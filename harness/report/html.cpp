@@ -6,7 +6,6 @@
 #include <map>
 
 #include "harness/report/plain_summary.h"
-#include "harness/report/typeset.h"
 #include "harness/support/hash_text.h"
 
 namespace page {
@@ -109,7 +108,6 @@ void force_utf8_locale() { setenv("LC_ALL", "C.UTF-8", 1); }
 std::string as_html(json facts) {
   const std::string entry = facts["entry"].dump(-1, ' ', false, json::error_handler_t::replace);
   facts.erase("entry");
-  typeset(facts);
   const std::string data = script_safe_json(facts);
   // The nonce is the hash of all the page's data. The data can't contain its own hash, so no injected script can run.
   const std::string nonce = harness::hash_text(data);

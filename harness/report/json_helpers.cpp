@@ -44,7 +44,10 @@ std::string about(const Series& s, const ReportData& report) {
 }
 
 json named(const Series& series, const ReportData& report) {
-  return {{"id", address_of(series)}, {"name", visible(series.benchmark)}, {"about", about(series, report)}};
+  return {{"id", address_of(series)},
+          {"name", visible(series.benchmark)},
+          {"about", about(series, report)},
+          {"platform", visible(series.lane)}};
 }
 
 json cell(const std::string& text, std::optional<double> sort, const std::string& tone, const std::string& to) {

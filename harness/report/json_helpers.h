@@ -16,7 +16,7 @@ namespace page {
 std::string address_of(const harness::Series& series);
 // Returns the details that distinguish a series from others with the same benchmark name: "node/simd, naive", or "".
 std::string about(const harness::Series& series, const ReportData& report);
-// Returns {"id", "name", "about"}.
+// Returns {"id", "name", "about", "platform"}.
 json named(const harness::Series& series, const ReportData& report);
 
 constexpr const char* worse = "worse";

@@ -63,6 +63,19 @@ std::string measurement_scope_text(const ReportData& report) {
                      descriptions);
 }
 
+// The headline counts these pairs, and the sentence above only the first ones.
+std::string confirmation_text(const ReportData& report) {
+  std::multiset<std::int64_t> counts;
+  for (const Verdict& v : report.result.verdicts) {
+    if (v.fresh_pairs.value_or(0) > 0) counts.insert(*v.fresh_pairs);
+  }
+  if (counts.empty()) return "";
+  const std::int64_t least = *counts.begin(), most = *counts.rbegin();
+  return fmt::format("{} {} then checked with {}{}.", number_of(counts.size(), "result"),
+                     counts.size() == 1 ? "was" : "were", least == most ? "" : fmt::format("{} to ", least),
+                     number_of(std::size_t(most), "new pair"));
+}
+
 std::string median_precision_text(const ReportData& report) {
   std::vector<double> half_widths;
   for (const SeriesSummary& s : summarise(report.measured.launches)) {
@@ -136,7 +149,7 @@ void add_method(const ReportData& report, json& page) {
     if (!sentence.empty()) method.push_back(sentence);
   };
   add(measurement_scope_text(report));
-  if (!report.is_comparison()) add(median_precision_text(report));
+  add(report.is_comparison() ? confirmation_text(report) : median_precision_text(report));
   std::size_t repeated = 0, replaced = 0, extra_runs = 0;
   for (const Launch& l : report.measured.launches) {
     repeated += l.aside == Aside::repeated;

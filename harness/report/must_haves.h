@@ -17,7 +17,7 @@ struct PlatformResult {
 };
 
 struct MustHaveRow {
-  std::size_t target = 0;  // the position of the row's first target in the plan
+  std::size_t target = 0;  // the position of its target in the plan
   // This lacks the platforms that the must-have doesn't apply to, and is empty if it names none.
   std::map<std::string, PlatformResult> by_platform = {};
 };
@@ -27,8 +27,8 @@ struct MustHaveTable {
   std::vector<MustHaveRow> rows = {};
 };
 
-// Judges each must-have on each platform that it names. Targets for different platforms share a row if they have the
-// same requirements (`strategy`) and limit. The table is empty unless the must-haves name two platforms or more.
+// Judges each must-have on each platform that it names. The table is empty unless the must-haves name two platforms or
+// more.
 MustHaveTable must_have_table(const Plan& plan, harness::Store& store);
 
 }  // namespace page

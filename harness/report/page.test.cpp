@@ -11,7 +11,7 @@
 #include "harness/report/folder_index.h"
 #include "harness/report/html.h"
 #include "harness/report/plain_summary.h"
-#include "harness/report/typeset.h"
+#include "harness/report/sections.h"
 #include "harness/support/error.h"
 #include "harness/support/temporary.h"
 #include "harness/text/file_writer.h"
@@ -91,13 +91,12 @@ TEST(FixedPoint, EncodesFourDigitsInACommonUnit) {
   EXPECT_EQ(FixedPoint(std::vector<double>{3, 4}, "1").of(3), 3) << "what is counted has no decimals";
 }
 
-TEST(Typeset, UsesAMinusSignInNumbersButNotInNames) {
-  json facts = {{"change", "-3.0 %"}, {"text", "is 3 % slower than -1"}, {"name", "-1 %"}, {"rows", {"-1 B", "a -1"}}};
-  typeset(facts);
-  EXPECT_EQ(facts, (json{{"change", "−3.0\u00a0%"},
-                         {"text", "is 3\u00a0% slower than -1"},
-                         {"name", "-1 %"},
-                         {"rows", {"−1 B", "a -1"}}}));
+TEST_F(Page, KeepsANameThatLooksLikeANegativeNumber) {
+  name_ = "-9 % gzip";
+  for (int i = 0; i < 20; ++i) run(i, i < 10 ? 5e-6 : 7e-6);
+  const std::string html = as_html(facts(*store_, {}));
+  EXPECT_THAT(html, HasSubstr("[\"-9 % gzip\""));
+  EXPECT_THAT(html, Not(HasSubstr("−9")));
 }
 
 TEST_F(Page, SuggestsARunIfThereAreNoResults) {
@@ -252,6 +251,9 @@ TEST_F(Page, ComparesResultsWithTheTargetsOfTheProject) {
   const json second = facts(*store_, {.project = folder_.path});
   EXPECT_EQ(second["benchmarks"][0]["limits"], json::array({json::array({4000, "target < 4 us"})}));
   EXPECT_EQ(facts(*store_, {})["benchmarks"][0].count("limits"), 0u);
+  for (int i = 2; i < 20; ++i) run(i, i < 10 ? 5e-6 : 7e-6);
+  EXPECT_EQ(facts(*store_, {.project = folder_.path})["title"],
+            "The benchmark became slower and still is. 0 of 1 target is met, 1 must-have is not");
 }
 
 TEST_F(Page, NamesEachVersionByItsRefOrBranchOrElseByItsCommit) {
@@ -332,6 +334,8 @@ TEST_F(Page, ShowsThePairsOfAComparison) {
   v.change = v.lo = v.hi = std::log(1.1);
   v.error = 0.004;
   v.changed_functions = {"parse"};
+  v.fresh_pairs = 20;
+  v.cause = Cause{.benchmark = name_, .missing = NoCause::unclear, .suspects = {{"parse.c", 7, "check(text);", false}}};
   v.values = {std::vector(8, 5e-6), std::vector(8, 5.5e-6), std::vector(8, std::log(1.1))};
   v.other_metrics = {{allocations, 10, 30}};
   v.note = {harness::Reason::unknown, "changed function: parse"};
@@ -345,6 +349,8 @@ TEST_F(Page, ShowsThePairsOfAComparison) {
   EXPECT_EQ(result["pairs"].size(), 8u);
   EXPECT_THAT(result["pairs"].get<std::vector<double>>(), Each(::testing::DoubleNear(10, 1e-9)));
   EXPECT_EQ(result["tolerance"], 5);
+  EXPECT_EQ(result["cause"]["suspects"][0], json::array({"parse.c:7", "check(text);"}));
+  EXPECT_THAT(page["method"].dump(), HasSubstr("1 result was then checked with 20 new pairs."));
   EXPECT_THAT(as_markdown(page), HasSubstr(" | changed function: parse |"));
   json with_file = page;
   with_file["steps"] = json::array({json::array({"Commit this", "[[slowdown]]\nbenchmark = 'BM_Sort<int>'"})});
@@ -354,6 +360,28 @@ TEST_F(Page, ShowsThePairsOfAComparison) {
   const auto two = facts_of_two(*store_, build(0).commit.substr(0, 10), build(1).commit, {});
   ASSERT_TRUE(two);
   EXPECT_EQ((*two)["results"][0]["pairs"].size(), 8u) << "what was compared says more than two runs";
+}
+
+TEST_F(Page, LeavesOutAProfilesCauseThatWouldContradictItsAnswer) {
+  Session profiled = session(SessionKind::profile, 1, "a machine");
+  profiled.base = build(0);
+  const std::int64_t id = store_->begin(profiled);
+  for (const Side side : {Side::base, Side::head}) {
+    Launch sampled = launch(0, side, side == Side::base ? 5e-6 : 7e-6, "a machine");
+    sampled.mode = sampled.samples[0].series.mode = Mode::profile;
+    sampled.samples.push_back(sampled.samples[0]);
+    sampled.samples[1].series.metric = "time in parse";
+    store_->add(id, std::vector{sampled});
+  }
+  ReportData report = *load_report_data(*store_, {});
+  const auto has_cause = [&](NoCause missing) {
+    report.result.profiled_cause = Cause{.benchmark = name_, .missing = missing};
+    json page;
+    add_profiles(report, page);
+    return page.at("profiles").at(0).contains("cause");
+  };
+  EXPECT_FALSE(has_cause(NoCause::unclear));
+  EXPECT_TRUE(has_cause(NoCause::waiting));
 }
 
 TEST_F(Page, ShowsNoChangeForABenchmarkThatWasNotMeasured) {

@@ -113,6 +113,23 @@ TEST_F(PlanPage, DrawsALimitAndATargetAsMarksOnTheBar) {
   EXPECT_EQ(rows[1], json::parse(R"({"name": "sum", "bars": []})"));
 }
 
+TEST_F(PlanPage, GivesBytesInTheUnitOfTheirTargetAndLinksNoMemoryToAChartOfTimes) {
+  Launch launch;
+  launch.lane = "native/avx2";
+  launch.benchmarks = {"start"};
+  launch.peak_rss_bytes = 1 << 26;
+  Series bytes{.benchmark = "start", .metric = "memory", .unit = "B", .kind = MetricKind::bytes};
+  bytes.lane = launch.lane;
+  bytes.machine_class = "a machine";
+  launch.samples = {{bytes, 1, {47.6e6}}};
+  store_->add(session_, std::vector{launch});
+  const json page = report(R"(chart = [{title = "Start", rows = [{benchmark = "start"}]}])",
+                           R"(target = [{id = "a", title = "a", target = "< 32 MB", benchmark = "start"}])");
+  EXPECT_EQ(page["charts"][0]["rows"][0]["bars"][0]["text"], "45.39 MiB = 47.6 MB");
+  const json& peak = page["tables"].back()["rows"].back();
+  EXPECT_EQ((json{peak[0], peak[2]}), json::array({"start", "peak memory of its process"}));
+}
+
 TEST_F(PlanPage, AnswersAQuestionFromTheRatiosOfAllRows) {
   const auto answer = [&] { return report(chart_against_eigen)["answers"][0]; };
   measure_ratio("dot", 2);
@@ -183,6 +200,8 @@ TEST_F(PlanPage, NamesMissedMustHavesAndCountsEachTargetOnce) {
     {id = "e", title = "e", target = "< 9 us", benchmark = "dot"}])");
   EXPECT_EQ(page["answers"][0]["answer"], "1 missed");
   EXPECT_EQ(page["answers"][0]["text"], "1 not measured");
+  EXPECT_EQ(page["targets"]["list"][0]["cause"], "memory is slow");
+  EXPECT_EQ(page["targets"]["list"][1]["cause"], "no known limit explains it; the place to improve is dot native/avx2");
   EXPECT_EQ(page["targets"]["list"][1]["repeats"], true);
   EXPECT_EQ(page["targets"]["text"], "1 of 2 targets are met");
   EXPECT_EQ(page["targets"]["list"][3]["note"], "one size");
@@ -282,7 +301,7 @@ TEST_F(PlanPage, JudgesEachMustHaveOnEachOfItsPlatforms) {
       rows.back() += (cell.is_null() ? "-" : cell["status"].get<std::string>()) + " ";
   }
   EXPECT_EQ(table["platforms"], json::array({"native", "node"}));
-  EXPECT_THAT(rows, ElementsAre("met missed ", "met unmeasured ", "met missed ", "- met ", "- - "));
+  EXPECT_THAT(rows, ElementsAre("met missed ", "met unmeasured ", "met - ", "- missed ", "- met ", "- - "));
 }
 
 TEST(TargetText, SaysLimitsInWords) {

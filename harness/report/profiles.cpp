@@ -79,11 +79,12 @@ json profile_graph(const ProfileTable& calls, bool shows_change) {
   const auto amount = [&](const ProfileRow& row) {
     return shows_change ? sum(row.head_s) - sum(row.base_s) : sum(row.paired() ? row.head_s : row.base_s);
   };
-  if (amount(calls.all) == 0) return nullptr;
-  std::vector<FlameStack> stacks;
-  for (const ProfileRow& row : calls.rows)
-    stacks.push_back({split_call_chain(row.function), amount(row) / amount(calls.all)});
   const double total_s = calls.all.after_s() - (shows_change ? calls.all.before_s() : 0);
+  // The mean of a small change can be far from its estimate, and that ratio mustn't scale the time of each box.
+  const double whole = shows_change ? total_s * double(calls.all.base_s.size()) : amount(calls.all);
+  if (whole == 0) return nullptr;
+  std::vector<FlameStack> stacks;
+  for (const ProfileRow& row : calls.rows) stacks.push_back({split_call_chain(row.function), amount(row) / whole});
   return flame_graph(stacks, std::abs(total_s), shows_change && total_s > 0 ? "+" : "");
 }
 
@@ -109,7 +110,12 @@ void add_profiles(const ReportData& report, json& page) {
                           : all.change().estimate > 0 ? "extra time"
                                                       : "saved time"},
                 {"calls", profile_graph(profile_table(launches, call_time, 0), shows_change)}});
-  if (report.result.profiled_cause) entry["cause"] = cause_json(*report.result.profiled_cause, report);
+  if (const std::optional<Cause>& cause = report.result.profiled_cause) {
+    // The answer already says where the time is, from the table. A cause that finds no place would contradict it.
+    const bool has_no_place = cause->missing == NoCause::unclear || cause->missing == NoCause::spread_out;
+    if (!has_no_place || !cause->suspects.empty()) entry["cause"] = cause_json(*cause, report);
+    if (has_no_place && !cause->suspects.empty()) entry["cause"]["text"] = visible(suspects_text(*cause));
+  }
   page["profiles"].push_back(std::move(entry));
 }
 

@@ -241,8 +241,9 @@ void add_memory(const ReportData& report, json& page) {
     if (s.series.kind == MetricKind::bytes)
       table.rows.push_back({name_cell(s.series), platform, visible(shown_metric(s.series)),
                             cell(value_text(s.median, shown_unit(s.series)), s.median)});
+    // This row has no link, because the benchmark's page shows another metric.
     if (s.series.primary && s.peak_rss_bytes > 0)
-      table.rows.push_back({name_cell(s.series), platform, "peak memory of its process",
+      table.rows.push_back({visible(s.series.benchmark), platform, "peak memory of its process",
                             cell(value_text(double(s.peak_rss_bytes), "B"), double(s.peak_rss_bytes))});
   }
   add_table(page, std::move(table), "swarmperf export --format csv");

@@ -7,6 +7,7 @@
 #include <cstdlib>
 
 #include "harness/targets/target.h"
+#include "harness/text/quantity.h"
 
 namespace page {
 namespace {
@@ -68,6 +69,10 @@ std::string limit_text(const budget::Target& target) {
 
 std::string in_unit_of_limit(double value, const std::string& stored_unit, const budget::Target& target) {
   return number_beside_limit(value, stored_unit, target) + written_unit(target, stored_unit).suffix;
+}
+
+bool has_other_unit(double value, const std::string& stored_unit, const budget::Target& target) {
+  return harness::scale_of(value, stored_unit, true).unit != written_unit(target, stored_unit).suffix;
 }
 
 std::string result_summary(const budget::Target& target, const harness::BudgetResult& result) {

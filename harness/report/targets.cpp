@@ -40,6 +40,11 @@ std::string with_command_in_backticks(const std::string& line) {
   return command == std::string::npos ? line : line.substr(0, command) + "`" + line.substr(command) + "`";
 }
 
+std::string cause_of_miss(const BudgetResult& r) {
+  if (r.status != TargetStatus::missed || !r.limited_by.empty()) return r.limited_by;
+  return "no known limit explains it" + (r.benchmark.empty() ? "" : "; the place to improve is " + r.benchmark);
+}
+
 json result_of(const Budget& b, const BudgetResult& r) {
   const auto value = [&](const std::optional<double>& x) {
     return !x ? "" : r.unit == "B" ? in_unit_of_limit(*x, r.unit, b.target) : screens::value_text(*x, r.unit);
@@ -56,6 +61,7 @@ json result_of(const Budget& b, const BudgetResult& r) {
           {"times", times_better(budget::in_unit(b.target, r.unit), r)},
           {"benchmark", visible(r.benchmark)},
           {"limited_by", visible(r.limited_by)},
+          {"cause", visible(cause_of_miss(r))},
           {"note", visible(r.note)},
           {"cases", budget::cases_text(r)},
           {"repeats", !r.repeats.empty()},
@@ -77,7 +83,9 @@ json must_have_facts(const Plan& plan, const MustHaveTable& table) {
 }
 
 std::string score_text(const ScorePart& s) {
-  return s.value ? fmt::format("{:.1f}", *s.value) : fmt::format("{:.0f} to {:.0f}", s.lo, s.hi);
+  if (s.value) return fmt::format("{:.1f}", *s.value);
+  const std::string lo = fmt::format("{:.0f}", s.lo), hi = fmt::format("{:.0f}", s.hi);
+  return lo == hi ? lo : lo + " to " + hi;
 }
 
 // Finds the limits to draw in each history. A target for a ratio of two benchmarks has no place there.
