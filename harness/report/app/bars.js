@@ -13,7 +13,7 @@ export function axisPosition({log, from, to}) {
   return (value) => (bend(Math.min(to, Math.max(from, value))) - bend(from)) / (bend(to) - bend(from));
 }
 
-export function barChart({id, title, rows, axis, ratio}) {
+export function barChart({id, title, rows, axis, ratio}, subtitle) {
   const all = rows.flatMap(({bars}) => bars), distinct = (list) => [...new Set(list)];
   const namesOf = (paint) => distinct(all.map(({platform}) => platform)).filter((platform) => platformColour(platform) === paint);
   const legend = chartLegend([
@@ -25,7 +25,7 @@ export function barChart({id, title, rows, axis, ratio}) {
   const textOf = ({platform, text, old}) => `${namesOf(platformColour(platform)).length > 1 ? `${platform} ` : ""}${text}${old ? "*" : ""}`;
   const pitch = rows.some(({bars}) => bars.length > 1) ? 12 : 18;  // the distance between the bars of one row
   const height = 20 + rows.reduce((sum, {bars}) => sum + pitch * Math.max(1, bars.length) + 7, 0);
-  return figure({address: id, title, says, legend, height}, (width) => drawBars({rows, axis, ratio, textOf, pitch}, width, height));
+  return figure({address: id, title, subtitle, says, legend, height}, (width) => drawBars({rows, axis, ratio, textOf, pitch}, width, height));
 }
 
 function drawBars({rows, axis, ratio, textOf, pitch}, width, height) {

@@ -1,7 +1,8 @@
 // Creates the DOM elements that all parts use. Names are untrusted, so they're only ever set as text.
+import {onOpenChoice} from "./address.js";
 import {benchmarks, hasPage, results} from "./facts.js";
 
-const inPictures = new Set(["svg", "g", "path", "line", "rect", "circle", "text", "title"]);
+const inPictures = new Set(["svg", "g", "path", "line", "rect", "circle", "text", "title", "foreignObject"]);
 
 // Creates an element: make("td.number", {colspan: 2}, "text", child). Arrays are flattened, and empty values are skipped.
 export function make(kind, ...parts) {
@@ -22,6 +23,7 @@ export function make(kind, ...parts) {
 }
 
 export const counted = (number, word) => `${number.toLocaleString("en")} ${word}${number === 1 ? "" : word.endsWith("s") ? "es" : "s"}`;
+/** @type {Record<string, string>} */
 export const signs = {worse: "▲ ", better: "▼ ", "": ""};
 
 // Finds a long prefix that most names share. The prefix is omitted from lists, because narrow columns would show nothing else.
@@ -60,32 +62,48 @@ export const commitOf = ({commit, subject, url}, most = 80) => !commit ? nameOf(
 // A line may break between the words of a command, but not within a word such as --filter.
 export const wordsOf = (command) => command.split(" ").map((word, i) => [i > 0 && " ", word.length < 36 ? make("span.whole", word) : word]);
 
-// Lists suggested commands, each with a copy button. If the browser denies access to the clipboard, the button selects the text.
+// Copies a text, and says so on the button. If the browser denies access to the clipboard, it calls `instead`.
+export async function copy(text, button, instead) {
+  const label = button.dataset.label ??= button.textContent;
+  try {
+    await navigator.clipboard.writeText(text);
+    button.textContent = "Copied";
+  } catch {
+    instead();
+  }
+  setTimeout(() => { button.textContent = label; }, 2000);
+}
+
+// Lists suggested commands, each with a copy button.
 export function steps(list, title = "Next", way = "") {
   if (!list?.length) return undefined;
-  const copy = (command) => async ({target}) => {
-    try {
-      await navigator.clipboard.writeText(command);
-      target.textContent = "Copied";
-    } catch {
-      getSelection().selectAllChildren(target.nextElementSibling);
-      target.textContent = "Selected";
-    }
-    setTimeout(() => { target.textContent = "Copy"; }, 2000);
-  };
+  const copyOrSelect = (command) => ({target}) => copy(command, target, () => {
+    getSelection().selectAllChildren(target.nextElementSibling);
+    target.textContent = "Selected";
+  });
   return make(`div.next.${way}`, title && make("p.head", title), list.map(([what, command]) =>
-    make("p", what, " ", make("button.copy", {type: "button", "aria-label": `Copy: ${what}`, click: copy(command)}, "Copy"),
+    make("p", what, " ", make("button.copy", {type: "button", "aria-label": `Copy: ${what}`, click: copyOrSelect(command)}, "Copy"),
       make("code", command.includes("\n") ? command : wordsOf(command)))));
 }
 
+export const slugOf = (title) => title.toLowerCase().replace(/[^a-z\d]+/g, "-");
+
 // Creates a collapsible section. The content of a collapsed section is only built when it's opened, searched or printed.
 export function part(id, title, note, build, open = true) {
-  const node = make("details.part", {id, open}, make("summary", make("h2", title), note && make("span.muted", note)));
+  const node = make("details.part", {id}, make("summary", make("h2", title), note && make("span.muted", note)));
   node.fill = () => {
     node.fill = () => {};
     node.append(...[build()].flat(Infinity).filter(Boolean));
   };
-  if (open) node.fill();
+  node.show = (isOpen) => {
+    if (isOpen) node.fill();
+    node.open = isOpen;
+  };
+  const setOpen = onOpenChoice(id || slugOf(title), node, open, node.show);
+  node.firstElementChild.addEventListener("click", (event) => {
+    event.preventDefault();
+    setOpen(!node.open);
+  });
   node.addEventListener("toggle", () => { if (node.open) node.fill(); });
   return node;
 }

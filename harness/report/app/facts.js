@@ -24,7 +24,7 @@ export const dayOf = (run) => new Date(1000 * run.time).toUTCString().slice(5, 1
 const runOf = new Map([...runs].sort((a, b) => b.isDirty - a.isDirty).map((run) => [run.commit, run]));
 export const nameOfRun = (run) => run.commit && runOf.get(run.commit) === run ? run.commit : `@${run.at}`;
 export const runNamed = (name) => /^@\d+$/.test(name) ? runs[Number(name.slice(1))]
-  : name.length > 3 && runs.findLast((run) => nameOfRun(run) === run.commit && (run.commit.startsWith(name) || name.startsWith(run.commit)));
+  : runs.findLast((run) => name.length > 3 && nameOfRun(run) === run.commit && (run.commit.startsWith(name) || name.startsWith(run.commit)));
 
 // A history holds fixed-point integers: 543 with 2 decimals and the unit " µs" is 5.43 µs.
 export const valueOf = (benchmark, number) => (number / 10 ** benchmark.decimals).toFixed(benchmark.decimals) + benchmark.unit;

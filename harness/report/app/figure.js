@@ -1,8 +1,10 @@
 // Wraps a chart with a caption, a link, and a button that saves it as an image. The chart is drawn when it scrolls into view, and
-// redrawn when the width or the colour scheme changes, and for printing. `draw(width, zoom)` returns an element, with all sizes
-// multiplied by `zoom`.
-import {colour, make} from "./elements.js";
-import {walk} from "./plot.js";
+// redrawn when the width or the colour scheme changes, and for printing. `draw(width, density)` returns an element, with all sizes
+// multiplied by `density`.
+import {onChoice} from "./address.js";
+import {copy, make} from "./elements.js";
+import {savePicture} from "./saving.js";
+import {exploreByKey, zoomByDragging} from "./zoom.js";
 
 const waiting = new Map();
 const seen = new IntersectionObserver((entries) => {
@@ -30,26 +32,43 @@ const resized = new ResizeObserver((entries) => {
   }
 });
 
-export function figure({address, title, says, legend, height = 0}, draw) {
-  const place = make("div.plot", {role: "img", "aria-label": says});
+// A history has a `zoom`. Its legend follows the cursor and its range changes, so it also has `pictureTexts()`, for the saved picture.
+export function figure({address, title, subtitle = "", says, legend, height = 0, zoom = undefined, pictureTexts = () => ({})}, draw) {
+  const place = make("div.plot", {role: "img", "aria-label": says, tabindex: zoom && 0}), chartNow = () => place.firstElementChild?.chart;
   place.style.minHeight = `${height}px`;
-  place.draw = (width = place.clientWidth, zoom = 1) => {
-    place.firstElementChild?.chart?.destroy();
+  place.draw = (width = place.clientWidth, density = 1) => {
+    chartNow()?.destroy();
     place.drawnWidth = width;
-    place.replaceChildren(draw(width, zoom));
+    place.replaceChildren(draw(width, density));
     place.style.minHeight = "";
-    if (place.firstElementChild.chart) place.tabIndex = 0;
+    if (zoom) zoomByDragging(chartNow(), zoom);
   };
-  place.addEventListener("keydown", (event) => walk(place.firstElementChild?.chart, event));
   whenSeen(place, () => {
     figures.add(place);
     resized.observe(place);
     if (place.clientWidth) place.draw();
   });
-  return make("figure", place, make("figcaption", make("span", legend), make("span.tools",
-    make("a", {href: `#${address}`, "aria-label": `Link to this chart: ${title}`}, "Link"),
-    make("button", {type: "button", "aria-label": `Save picture: ${title}`, click: () => save(title, draw)}, "Save picture"))));
+  const reset = zoom && make("button", {type: "button", click: () => { zoom.reset(); place.focus(); }}, "Reset zoom");
+  if (zoom) {
+    place.addEventListener("keydown", (event) => exploreByKey(event, chartNow, zoom));
+    onChoice(zoom.name, place, () => {
+      reset.hidden = !zoom.isOn();
+      place.drawnWidth = 0;  // A hidden chart is then redrawn when it appears.
+      if (figures.has(place) && place.clientWidth) place.draw();
+    });
+  }
+  const copyLink = (event) => {
+    event.preventDefault();
+    copy(event.target.href, event.target, () => { location.hash = address; });
+  };
+  const shownLegend = make("span", legend), save = () => savePicture({title, subtitle, legend: shownLegend.cloneNode(true), ...pictureTexts()}, draw);
+  return make("figure", place, make("figcaption", shownLegend, make("span.tools", reset,
+    make("a", {href: `#${address}`, "aria-label": `Link to this chart: ${title}`, click: copyLink}, "Link"),
+    make("button", {type: "button", "aria-label": `Save picture: ${title}`, click: save}, "Save picture"))));
 }
+
+// `about` only has the platform if the page has several, but a picture needs it anyway.
+export const chartTitle = ({name, about, platform}) => [name.slice(0, 200), !about.includes(platform) && platform, about].filter(Boolean).join(", ");
 
 // Releases the charts inside an element that is no longer shown.
 export function forgetFigures(element) {
@@ -77,32 +96,3 @@ addEventListener("afterprint", () => {
   for (const card of closedCards) card.show(false);
   redraw();
 });
-
-// Saves a PNG with the title above the chart, so that it makes sense on its own.
-async function save(title, draw) {
-  const width = 900, zoom = 2, drawn = draw(width, zoom);
-  await new Promise((done) => { setTimeout(done); });  // uPlot draws after the current task
-  const image = drawn.matches("svg") ? await pictureOf(drawn, zoom) : drawn.querySelector("canvas");
-  const canvas = make("canvas", {width: image.width + 40 * zoom, height: image.height + 64 * zoom}), pen = canvas.getContext("2d");
-  pen.fillStyle = colour("surface");
-  pen.fillRect(0, 0, canvas.width, canvas.height);
-  pen.fillStyle = colour("ink");
-  pen.font = `600 ${15 * zoom}px system-ui, sans-serif`;
-  pen.fillText(title, 20 * zoom, 30 * zoom, canvas.width - 40 * zoom);
-  pen.drawImage(image, 20 * zoom, 44 * zoom);
-  drawn.chart?.destroy();
-  canvas.toBlob((content) => saveFile(`${title.replace(/[^\w.-]+/g, "-").slice(0, 80)}.png`, content));
-}
-export function saveFile(name, content) {
-  const address = URL.createObjectURL(content);
-  make("a", {href: address, download: name}).click();
-  setTimeout(() => URL.revokeObjectURL(address), 10000);
-}
-async function pictureOf(svg, zoom) {
-  for (const side of ["width", "height"]) svg.setAttribute(side, zoom * svg.getAttribute(side));
-  svg.prepend(make("style", [...document.querySelectorAll("style")].map((style) => style.textContent)));
-  const image = new Image(svg.getAttribute("width"), svg.getAttribute("height"));
-  image.src = `data:image/svg+xml,${encodeURIComponent(new XMLSerializer().serializeToString(svg))}`;
-  await image.decode();
-  return image;
-}

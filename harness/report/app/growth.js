@@ -10,19 +10,21 @@ export function growth() {
   return (facts.growth || []).map(({title, what, lines}, k) => {
     const agents = [...new Set(lines.flatMap(({points}) => points.map(([count]) => count)))].sort((a, b) => a - b), id = `growth-${k}`;
     const says = lines.map(({name, points}) => `${name}: ${points.map(([count, , text]) => `${text} with ${count}`).join(", ")}`).join("; ");
+    const platforms = [...new Set(lines.map(({platform}) => platform))].join(", ");
     const rows = lines.flatMap(({name, points}) => points.map(([count, value, text, share]) =>
       [name, [String(count), count], [text, value], share === null ? "" : [`${Math.round(share)} %`, share]]));
-    return make("section.card", {id}, make("h2", `With ${agents[0]} to ${agents.at(-1)} agents`), make("p.muted", `${title}: ${what}`),
-      figure({address: id, title: `${title}: ${what}`, says, legend: "across: agents", height: 250}, (width, zoom) => drawGrowth(lines, agents, width, zoom)),
+    return make("section.card", {id, "data-find": `${title} ${what}`}, make("h2", `With ${agents[0]} to ${agents.at(-1)} agents`), make("p.muted", `${title}: ${what}`),
+      figure({address: id, title: `${title}: ${what}`, subtitle: platforms, says, legend: "across: agents", height: 250},
+        (width, density) => drawGrowth(lines, agents, width, density)),
       part("", "As a table", "", () => table([["Line", "name"], ["Agents", "number"], [what, "number"], ["Of linear growth", "number"]], rows, {label: title}), false));
   });
 }
 
-function drawGrowth(lines, agents, width, zoom) {
+function drawGrowth(lines, agents, width, density) {
   const paints = lines.map(({platform}) => platformColour(platform)), dashes = lineDashes(lines);
   const short = new Intl.NumberFormat("en", {notation: "compact"});
   const names = (chart) => {
-    const pen = penOf(chart, zoom), taken = [];
+    const pen = penOf(chart, density), taken = [];
     for (const [i, {name, points}] of lines.entries()) {
       let y = pen.y(points.at(-1)[1]) + 4 * pen.ratio;
       while (taken.some((other) => Math.abs(other - y) < 13 * pen.ratio)) y += 13 * pen.ratio;
@@ -32,12 +34,12 @@ function drawGrowth(lines, agents, width, zoom) {
   };
   const columns = lines.map(({points}) => agents.map((count) => points.find(([at]) => at === count)?.[1] ?? null));
   const {range, splits} = coveringScale(5, (chart, low, high) => [0, high], 1e-3);
-  return plot(width, 250, zoom, {
+  return plot(width, 250, density, {
     padding: [12, Math.min(width / 3, 14 + 6.6 * Math.max(...lines.map(({name}) => name.length))), 0, 0],
     scales: {x: {time: false, distr: 3, range: (chart, low, high) => [low, high]}, y: {range}},
     series: lines.map((_, i) => {
       const paint = colour(paints[i]);
-      return {stroke: paint, dash: dashes[i].map((length) => length * zoom * devicePixelRatio), points: {show: true, fill: paint, stroke: paint}};
+      return {stroke: paint, dash: dashes[i].map((length) => length * density * devicePixelRatio), points: {show: true, fill: paint, stroke: paint}};
     }),
     axes: [{splits: () => agents, filter: (chart, at) => at, values: (chart, at) => at.map(String)},
       {splits, values: (chart, at) => at.map((value) => short.format(value).toLowerCase())}],

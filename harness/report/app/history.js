@@ -1,22 +1,31 @@
 // Charts the history of a benchmark: its levels, the tolerance as a band, and a vertical line at each commit that changed it.
-import {colour, commitOf, make} from "./elements.js";
+import {choose, chosen, onChoice} from "./address.js";
+import {colour, commitOf, hashOf, make} from "./elements.js";
 import {dayOf, linesOf, runs, valueOf} from "./facts.js";
-import {figure, forgetFigures} from "./figure.js";
+import {chartTitle, figure, forgetFigures} from "./figure.js";
+import {typeset} from "./numbers.js";
 import {coveringScale, penOf, plot} from "./plot.js";
+import {zoomOf} from "./zoom.js";
 
 export function historyView(benchmark, options) {
   if (!benchmark.absolute) return historyChart(benchmark, options);
-  const measured = {...benchmark, lines: benchmark.absolute, changes: [], marks: [], tone: "", tolerance: undefined, scaled_to: ""};
-  const place = make("div"), show = (isAbsolute) => {
+  // A commit with the same code as an earlier one has that one's times, too.
+  const carried = benchmark.lines.flatMap((line) => line.carried ?? []), lines = benchmark.absolute.map((line) => ({...line, carried}));
+  const measured = {...benchmark, lines, change: "", changes: [], marks: [], tone: "", tolerance: undefined, scaled_to: ""};
+  measured.value = valueOf(measured, linesOf(measured).at(-1).points.at(-1).value);
+  const name = `view.${benchmark.id}`, place = make("div"), meaning = make("span");
+  const toggle = make("button.plain", {type: "button", click: () => choose(name, chosen(name) ? "" : "times")});
+  onChoice(name, place, (view) => {
     forgetFigures(place);
-    const toggle = make("button.plain", {type: "button", click: () => { show(!isAbsolute); place.querySelector("button.plain").focus(); }},
-      isAbsolute ? "Show the ratios" : "Show the measured times");
-    place.replaceChildren(historyChart(isAbsolute ? measured : benchmark, options), make("p.legend", isAbsolute
-      ? "Times as they were measured. They move with the machine. " : `Ratios from pairs, scaled to ${benchmark.scaled_to}, with their 95\u00a0% intervals. `, toggle));
-  };
-  show(false);
-  return place;
+    place.replaceChildren(historyChart(view ? measured : benchmark, options));
+    meaning.textContent = meaningOf(view ? measured : benchmark);
+    toggle.textContent = view ? "Show the ratios" : "Show the measured times";
+  });
+  return make("div", place, make("p.legend", meaning, " ", toggle));
 }
+
+const meaningOf = ({scaled_to: machine, absolute}) => (machine ? `Ratios from pairs, scaled to ${machine}, with their 95\u00a0% intervals.`
+  : absolute ? "Times as they were measured. They move with the machine." : "");
 
 export function historyChart(benchmark, {height = 230} = {}) {
   const lines = linesOf(benchmark), places = [...new Set(lines.flatMap(({points}) => points.map(({at}) => at)))].sort((a, b) => a - b);
@@ -36,12 +45,13 @@ export function historyChart(benchmark, {height = 230} = {}) {
   const whenOf = (run) => span > 300 * 86400 ? dayOf(run).slice(-8)
     : span < 2 * 86400 && !hasCommits ? new Date(1000 * run.time).toISOString().slice(11, 16) : dayOf(run).slice(0, -5);
 
-  const draw = (width, zoom) => {
-    const few = places.length <= width / 9;
+  const zoom = zoomOf(benchmark.id, places.map((at) => runs[at]));
+  const draw = (width, density) => {
+    const [first, last] = zoom.range(), few = last - first < width / 9;
     const newest = lines.at(-1).points.at(-1), hasKeys = Boolean(tolerance) || limits.length > 0;
     const top = 24, foot = hasKeys ? 18 : 0, axisHeight = hasCommits ? 40 : 26;
     const under = (chart) => {
-      const pen = penOf(chart, zoom);
+      const pen = penOf(chart, density);
       if (tolerance) pen.fill("band", pen.to.left, pen.y(tolerance.high), pen.to.right - pen.to.left, pen.y(tolerance.low) - pen.y(tolerance.high));
       if (!benchmark.scaled_to) return;
       for (const {points} of lines) {
@@ -51,7 +61,7 @@ export function historyChart(benchmark, {height = 230} = {}) {
     };
     // All labels lie outside the plot's area, so that no line can cross them.
     const over = (chart) => {
-      const pen = penOf(chart, zoom), {left, right, top: roof, bottom} = pen.to, gap = 6 * pen.ratio;
+      const pen = penOf(chart, density), {left, right, top: roof, bottom} = pen.to, gap = 6 * pen.ratio;
       pen.write(benchmark.unit.trim() || "count", left - gap, roof - 2 * gap, "muted", {align: "right"});
       if (Math.abs(pen.x(position.get(newest.at)) - right) < 1) pen.write(benchmark.value, right + gap, pen.y(newest.value) + 0.7 * gap, tone || "ink", {bold: true});
       const keyLine = bottom + (axisHeight + 12) * pen.ratio;
@@ -73,10 +83,12 @@ export function historyChart(benchmark, {height = 230} = {}) {
         const x = pen.x(position.get(at));
         if (x >= left - 1 && x <= right + 1) pen.write("◆", x, bottom - gap / 2, "muted", {align: "center"});
       }
-      for (const {at, value} of few ? carried : []) pen.hollow(pen.x(position.get(at)), pen.y(value));
+      for (const {at, value} of few ? carried : []) {
+        if (at >= places[first] && at <= places[last]) pen.hollow(pen.x(position.get(at)), pen.y(value));
+      }
       const shown = cuts.filter((cut) => pen.x(cut.x) >= left - 1 && pen.x(cut.x) <= right + 1);
       for (const cut of shown) {
-        const x = pen.x(cut.x), paint = cut.tone || "muted", size = cut.kind === "drift" ? `${cut.text} slowly` : cut.text;
+        const x = pen.x(cut.x), paint = cut.tone || "muted", size = typeset(cut.kind === "drift" ? `${cut.text} slowly` : cut.text);
         pen.line(paint, [3, 3], x, roof, x, bottom);
         // A single change has room for its levels.
         const long = `${size}: ${cut.labels.join(" → ")}`, words = shown.length === 1 && cut.words !== cut.text && pen.wide(long, true) < right - left ? long : size;
@@ -84,7 +96,7 @@ export function historyChart(benchmark, {height = 230} = {}) {
       }
     };
     const rising = coveringScale((height - top - axisHeight) / 36, (chart, low, high) => {
-      const {min, max} = chart.scales.x, isShown = ({at}) => position.get(at) >= (min ?? 0) - 1 && position.get(at) <= (max ?? Infinity) + 1;
+      const isShown = ({at}) => at >= places[first] && at <= places[last];
       const bands = benchmark.scaled_to ? lines.flatMap(({points}) => points.filter(isShown).flatMap((point) => [point.low, point.high])) : [];
       const near = limits.map(([limit]) => limit).filter((limit) => limit > 0.7 * low && limit < 1.3 * high);
       const all = [low, high, tolerance?.low ?? low, tolerance?.high ?? high, ...near, ...bands], least = Math.min(...all), most = Math.max(...all);
@@ -92,12 +104,12 @@ export function historyChart(benchmark, {height = 230} = {}) {
     });
     // Tags get their ticks first, and other commits fill the room between them.
     const ticks = (chart, axis, low, high) => {
-      const step = Math.max(1, Math.ceil((high - low) * 90 / Math.max(90, width - 130))), chosen = [];
+      const step = Math.max(1, Math.ceil((high - low) * 90 / Math.max(90, width - 130))), taken = [];
       const shown = places.map((_, i) => i).filter((i) => i >= low && i <= high).reverse();
       for (const i of [...shown.filter((one) => runs[places[one]].tag), ...shown]) {
-        if (chosen.every((other) => Math.abs(other - i) >= step)) chosen.push(i);
+        if (taken.every((other) => Math.abs(other - i) >= step)) taken.push(i);
       }
-      return chosen.sort((a, b) => a - b);
+      return taken.sort((a, b) => a - b);
     };
     const written = (chart, at) => at.map((i, k) => {
       const {tag, commit} = runs[places[i]], [day, before] = [runs[places[i]], runs[places[at[k - 1]]]].map((run) => run && whenOf(run));
@@ -105,22 +117,25 @@ export function historyChart(benchmark, {height = 230} = {}) {
       return (hasCommits ? `${name}\n` : "") + (day === before ? "" : day);
     });
     const ink = colour("ink"), dot = (paint) => ({show: few, fill: paint, stroke: paint});
-    return plot(width, height + foot, zoom, {
-      padding: [top, Math.max(30, 12 + 7.8 * benchmark.value.length), foot, 0], scales: {x: {time: false, range: (chart, low, high) => [low, high]}, y: {range: rising.range}},
+    return plot(width, height + foot, density, {
+      padding: [top, Math.max(30, 12 + 7.8 * benchmark.value.length), foot, 0],
+      scales: {x: {time: false, range: (chart, low, high) => (first < last ? [first, last] : [low, high])}, y: {range: rising.range}},
       series: [...columns.map((_, i) => ({stroke: i === columns.length - 1 ? ink : colour("base"), points: dot(i === columns.length - 1 ? ink : colour("base"))})),
         {stroke: few ? "transparent" : colour(tone || "ink"), points: dot(colour(tone || "ink"))}],
-      axes: [{splits: ticks, values: written, size: axisHeight * zoom},
+      axes: [{splits: ticks, values: written, size: axisHeight * density},
         {splits: rising.splits, values: (chart, at) => at.map((value) => String(Number((value / unit).toPrecision(6))))}],
       hooks: {drawClear: [under], draw: [over], setCursor: [(chart) => tell(chart.cursor.idx)]},
     }, [places.map((_, i) => i), ...columns, coloured]);
   };
 
+  const machines = [...new Set(lines.slice(0, -1).map(({machine}) => machine))];
+  const keys = () => [machines.length > 0 && [make("span.key.new"), ` ${lines.at(-1).machine} `, make("span.key.old"), ` ${machines.join(", ")}. `],
+    carried.length ? "● measured, ○ same code as at an earlier point. " : `Each point is one ${benchmark.scaled_to ? "commit" : "run"}. `,
+    marks.length > 0 && `◆ ${[...new Set(marks.map(([, words]) => words))].join(", or ")}. `];
   const statusLine = make("span", {role: "status"});
   const tell = (i) => {
     const run = runs[places[i]];
-    if (!run) return statusLine.replaceChildren(carried.length ? "● measured, ○ same code as at an earlier point. " : `Each point is one ${benchmark.scaled_to ? "commit" : "run"}. `,
-      marks.length ? `◆ ${[...new Set(marks.map(([, words]) => words))].join(", or ")}. ` : "",
-      make("span.hint", "Drag to zoom."));
+    if (!run) return statusLine.replaceChildren(make("span", keys(), make("span.hint", "Drag to zoom.")));
     const here = lines.flatMap(({machine, points}) => points.filter(({at}) => at === run.at).map(({value, low, high}) =>
       `${valueOf(benchmark, value)}${low < high ? ` (${valueOf({...benchmark, unit: ""}, low)} to ${valueOf({...benchmark, unit: ""}, high)})` : ""}${lines.length > 1 ? ` on ${machine}` : ""}`));
     return statusLine.replaceChildren(make("b", here.join(", ")), ` · ${dayOf(run)} · `, make("span", commitOf(run)), run.author && ` · ${run.author}`, run.tag && ` · ${run.tag}`,
@@ -129,5 +144,10 @@ export function historyChart(benchmark, {height = 230} = {}) {
   tell(-1);
   const ends = [lines.at(-1).points[0], lines.at(-1).points.at(-1)].map(({at, value}) => `${valueOf(benchmark, value)} on ${dayOf(runs[at])}`);
   const says = `${benchmark.name.slice(0, 200)}: ${ends.join(", ")}. ${changes.map(({words, at}) => `${words} at “${runs[at]?.subject}”`).join(". ")}`;
-  return figure({address: benchmark.id, title: `${benchmark.name.slice(0, 200)} ${benchmark.change}`, says, legend: statusLine, height}, draw);
+  const pictureTexts = () => {
+    const range = zoom.range().map((i) => runs[places[i]]).map((run) => `${run.tag || hashOf(run.commit)} (${dayOf(run)})`.trim());
+    return {subtitle: `From ${range.join(" to ")}, on ${lines.at(-1).machine}`, legend: make("span", keys(), meaningOf(benchmark))};
+  };
+  const title = [chartTitle(benchmark), benchmark.absolute && !benchmark.scaled_to && "as measured"].filter(Boolean).join(", ");
+  return figure({address: benchmark.id, title, says, legend: statusLine, height, zoom, pictureTexts}, draw);
 }

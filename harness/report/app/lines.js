@@ -1,18 +1,26 @@
 // Draws values against a parameter, such as the number of agents. The colour shows the platform, and the dash pattern shows the benchmark.
-// Several lines of one platform get a colour each. A vertical stroke is a 95 % interval.
+// Several lines of one platform get a shade of its colour each. A vertical stroke is a 95 % interval.
 import {axisPosition, fromEarlierRun} from "./bars.js";
 import {make} from "./elements.js";
 import {figure} from "./figure.js";
 import {chartLegend, lineDashes, platformClass} from "./platforms.js";
 
-export function lineChart({id, title, lines, axis, across}) {
-  const dashes = lineDashes(lines, lines.map(({name}) => name)), height = 200;
-  const hasOnePlatform = lines.every(({platform}) => platform === lines[0].platform), colours = ["native", "node", "browser", "ink"];
-  const paint = (line) => (hasOnePlatform && lines.length > 2 ? `platform.${colours[lines.indexOf(line) % colours.length]}` : platformClass(line.platform));
+export function lineChart({id, title, lines: allLines, axis, across}, subtitle) {
+  const lines = withoutHiddenLines(allLines), dashes = lineDashes(lines, lines.map(({name}) => name)), height = 200;
+  const hasOnePlatform = lines.every(({platform}) => platform === lines[0].platform);
+  const paint = (line) => `${platformClass(line.platform)}.${hasOnePlatform && lines.length > 2 ? `shade-${lines.indexOf(line) % 4}` : ""}`;
   const stroke = (i, d) => make(`path.${paint(lines[i])}`, {d, "stroke-dasharray": dashes[i].join(" ")});
   const legend = chartLegend([...lines.map(({name, platform}, i) => [stroke(i, "M0 5h18"), hasOnePlatform && i < lines.length - 1 ? name : `${name}, ${platform}`]), fromEarlierRun(lines.flatMap(({points}) => points))]);
   const says = `${title}: ${lines.map(({name, platform, points}) => `${name}, ${platform}: ${points.map(({x, text}) => `${text} at ${x}`).join(", ")}`).join("; ").slice(0, 4000)}`;
-  return figure({address: id, title, says, legend, height}, (width) => drawLines({lines, axis, across, stroke, paint}, width, height));
+  return figure({address: id, title, subtitle, says, legend, height}, (width) => drawLines({lines, axis, across, stroke, paint}, width, height));
+}
+
+// Lines that would cover each other become one, which has all their names.
+function withoutHiddenLines(lines) {
+  const isOnTop = (a, b) => a.platform === b.platform && a.points.length === b.points.length
+    && a.points.every(({x, value}, i) => x === b.points[i].x && Math.abs(value - b.points[i].value) <= 0.005 * Math.abs(value));
+  return [...Map.groupBy(lines, (line) => lines.find((other) => isOnTop(other, line))).values()]
+    .map((alike) => ({...alike[0], name: alike.map(({name}) => name).join(" = ")}));
 }
 
 function drawLines({lines, axis, across, stroke, paint}, width, height) {

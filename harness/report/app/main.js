@@ -4,7 +4,7 @@ import {branchSwitch} from "./branches.js";
 import {commits, comparison} from "./compare.js";
 import {breakable, counted, listed, make, nameOf, part, prose, steps} from "./elements.js";
 import {benchmarks, facts, hasPage, paged, profiles, results, runs} from "./facts.js";
-import {forgetFigures, saveFile} from "./figure.js";
+import {forgetFigures} from "./figure.js";
 import {profileOf} from "./flame.js";
 import {growth} from "./growth.js";
 import {progress, queue} from "./live.js";
@@ -12,7 +12,8 @@ import {peers, platforms} from "./peers.js";
 import {answers, declaredCharts} from "./plan.js";
 import {withProcesses} from "./processes.js";
 import {allResults} from "./results.js";
-import {search} from "./search.js";
+import {saveNumbers} from "./saving.js";
+import {searchField, searchIn} from "./search.js";
 import {blocks} from "./slowdowns.js";
 import {table, tablePart} from "./table.js";
 import {eachTarget, mustHaves, otherMisses, score} from "./targets.js";
@@ -21,6 +22,7 @@ import {allBenchmarks, hasCategories, historyByCategory, timeline} from "./timel
 const notes = (urgent) => (facts.notes || []).filter((note) => Boolean(note.urgent) === urgent);
 const noted = (list) => make("ul", list.map(({code, subject, text}) =>
   make("li", make("span.muted", `${code} `), subject && [make("b", nameOf(subject)), ": "], prose(text))));
+const warnings = () => notes(true).length > 0 && make("section.notice", noted(notes(true)));
 const listOf = (id, title) => facts[id]?.length > 0 && part(id, title, counted(facts[id].length, "commit"), () => blocks(id, false), facts[id].length < 4);
 
 function failures() {
@@ -30,7 +32,7 @@ function failures() {
 const failedBenchmarks = () => facts.failed && make("section.notice", {id: "failed"},
   make("p", make("b.worse", "Failed: "), prose(facts.failed), ". ", make("a", {href: "#failures"}, "See why")));
 function whereTimeGoes() {
-  const cards = () => profiles.map((one) => make("section.card", make("h3", listed(one)), profileOf(one)));
+  const cards = () => profiles.map((one) => make("section.card", {"data-find": one.name, "data-context": one.name}, make("h3", listed(one)), profileOf(one)));
   return profiles.length > 0 && part("profiles", "Where the time goes", "", cards, profiles.length < 4);
 }
 function tables() {
@@ -51,22 +53,22 @@ function environment() {
   return facts.environment?.length > 0 && part("environment", "Machine and build", "", cards, false);
 }
 function footer() {
-  const saveFacts = () => saveFile("report.json", new Blob([JSON.stringify(facts)]));
   return make("footer", `swarmperf ${facts.tool}. ${facts.served ? "" : "This page works offline and fetches nothing. "}`,
-    make("button.plain", {type: "button", click: saveFacts}, "Save its numbers as JSON"), " ",
-    make("span.keys", "Keys: ", ["/", "j", "k", "Esc"].map((key) => [make("kbd", key), " "])));
+    make("button.plain", {type: "button", click: saveNumbers}, "Save its numbers as JSON"), " ",
+    make("span.keys", "Keys: ", [...hasSearch ? ["/"] : [], "j", "k", "Esc"].map((key) => [make("kbd", key), " "])));
 }
 
-const isComparison = facts.kind === "comparison";
-const overview = make("div",
+const isComparison = facts.kind === "comparison", hasSlowdowns = !isComparison && facts.slower?.length > 0;
+const hasSearch = [benchmarks, results, runs, facts.targets?.list, facts.charts, ...(facts.tables || []).map(({rows}) => rows)].flat().filter(Boolean).length > 8;
+const comparedVersions = [...facts.kicker, facts.sides?.before.commit, facts.sides?.after.commit].join(" ");
+const overview = make("div", {"data-context": isComparison && comparedVersions},
   branchSwitch(),
   progress(),
-  !isComparison && [failedBenchmarks(), answers(), mustHaves()],
-  notes(true).length > 0 && make("section.notice", noted(notes(true))),
+  !isComparison && failedBenchmarks(),
+  hasSlowdowns ? [warnings(), timeline(), blocks("slower"), answers(), mustHaves()] : [!isComparison && [answers(), mustHaves()], warnings()],
   isComparison ? [allResults(), queue(), failures(), answers(), mustHaves(), declaredCharts(), otherMisses()]
-    : [queue(), timeline(), otherMisses(), declaredCharts(), failures(), !facts.is_backfill && sinceTheRunBefore(), blocks("slower"),
-      blocks("accepted", !facts.slower?.length),
-      !facts.slower?.length && steps(facts.steps, "", "flat"), historyByCategory()],
+    : [queue(), !hasSlowdowns && timeline(), otherMisses(), declaredCharts(), failures(), !facts.is_backfill && sinceTheRunBefore(),
+      blocks("accepted", !hasSlowdowns), !hasSlowdowns && steps(facts.steps, "", "flat"), historyByCategory()],
   // A project that declares its charts doesn't need the charts that are inferred from benchmark names.
   eachTarget(), make("div.half", !facts.charts && !hasCategories() && [peers(), platforms(), growth()], score()),
   whereTimeGoes(),
@@ -77,17 +79,24 @@ const overview = make("div",
   runs.length > 1 && commits(),
   tables(), method(), environment());
 
+// A headline about both slowdowns and targets links to each, because one of them is below the first screen.
+if (hasSlowdowns && facts.targets) {
+  const [slowdowns, ...targets] = document.querySelector("h1").childNodes;
+  slowdowns.parentNode.replaceChildren(make("a", {href: "#first-slowdown"}, slowdowns),
+    make("a", {href: overview.querySelector("#must-haves") ? "#must-haves" : "#targets"}, targets));
+}
 for (const words of document.querySelectorAll("h1, h1 *")) {
   for (const node of [...words.childNodes]) if (node instanceof Text) node.replaceWith(make("span", breakable(node.data)));
 }
 const content = document.getElementById("content"), detail = make("section.detail", {hidden: true, tabindex: -1});
 content.replaceChildren(overview, detail);
-if (benchmarks.length + results.length > 8) document.querySelector("body > header").append(search(overview));
+if (hasSearch) document.querySelector("body > header").append(searchField());
 if (facts.kind !== "empty") content.append(footer());
 
 // The hash names a comparison of two runs, a benchmark, or a section. Going back restores the scroll position and the focus.
-let left = 0, from = null;
+let shownHash, left;
 function follow() {
+  if (location.hash === shownHash) return;
   let address = "";
   try {
     address = decodeURIComponent(location.hash.slice(1));
@@ -95,27 +104,33 @@ function follow() {
     // A malformed hash is ignored.
   }
   const [, older, newer] = /^compare=(.*?)\.\.(.*)$/.exec(address) || [];
-  const shown = older !== undefined && runs.length ? comparison(older, newer) : hasPage(address) ? benchmarkPage(address) : undefined;
-  if (!overview.hidden) [left, from] = [scrollY, document.activeElement];
+  const isTwoRuns = older !== undefined && runs.length > 0, focused = document.activeElement;
+  const shown = isTwoRuns ? comparison(older, newer) : hasPage(address) ? benchmarkPage(address) : undefined;
+  const isReturning = overview.hidden && (!address || location.hash === left.hash);
+  if (!overview.hidden) left = {hash: shownHash, y: scrollY, focused};
+  shownHash = location.hash;
   forgetFigures(detail);
-  detail.replaceChildren();
+  detail.replaceChildren(...shown ? [make("a.back", {href: "#"}, "← Whole report"), ...shown.flat(Infinity).filter(Boolean)] : []);
   overview.hidden = Boolean(shown);
   detail.hidden = !shown;
+  if (hasSearch) searchIn(isTwoRuns ? detail : shown ? null : overview);
   if (shown) {
-    detail.append(make("a.back", {href: "#"}, "← Whole report"), ...shown.flat(Infinity).filter(Boolean));
     scrollTo(0, Math.min(scrollY, detail.offsetTop - 8));
-    detail.focus({preventScroll: true});
-    return;
-  }
-  const place = address && document.getElementById(address);
-  for (let at = place; at; at = at.parentElement) if (at instanceof HTMLDetailsElement) at.open = true;
-  if (place) place.scrollIntoView();
-  else {
-    scrollTo(0, left);
-    from?.focus({preventScroll: true});
+    // Each arrow key in the chooser of commits shows another comparison, whose chooser has to take the next key.
+    const chooser = focused instanceof HTMLSelectElement && detail.querySelector(`select[aria-label=${focused.ariaLabel}]`);
+    (chooser || detail).focus({preventScroll: true});
+  } else if (isReturning) {
+    if (focused.id === "find") return;  // The reader is typing.
+    scrollTo(0, left.y);
+    left.focused.focus({preventScroll: true});
+  } else {
+    const place = address && document.getElementById(address);
+    for (let at = place; at; at = at.parentElement) if (at instanceof HTMLDetailsElement) at.open = true;
+    if (place) place.scrollIntoView();
   }
 }
 addEventListener("hashchange", follow);
+addEventListener("popstate", () => setTimeout(follow));  // Chromium sends no hashchange if the query changes, too.
 follow();
 
 addEventListener("keydown", (event) => {

@@ -1,105 +1,16 @@
 // Tests the report in Chromium as a reader uses it, with synthetic facts: nothing is fetched, no untrusted text is executed, and the
 // key information is on the first screen. `PAGES=folder node --test page.test.mjs` keeps the pages.
 import assert from "node:assert/strict";
-import {mkdtempSync, readFileSync, rmSync, writeFileSync} from "node:fs";
-import {tmpdir} from "node:os";
-import {dirname, join} from "node:path";
-import {after, before, test as testAnywhere} from "node:test";
-import {fileURLToPath, pathToFileURL} from "node:url";
-import {buildSync} from "esbuild";
-import {chromium} from "playwright-core";
+import {readFileSync} from "node:fs";
+import {before} from "node:test";
 
-import {browserArguments, findBrowser, whyNoBrowser} from "../../bench/node/browser_path.mjs";
-import {layoutFaults, recordCanvasLabels} from "./fixture/layout.mjs";
+import {navigate, open, test, write} from "./fixture/browser.mjs";
+import {gate, hash, history, plan, run, script_injection} from "./fixture/facts.mjs";
+import {layoutFaults} from "./fixture/layout.mjs";
 
-const skip = whyNoBrowser();
-const test = (name, body) => testAnywhere(name, {skip}, body);
-const here = dirname(fileURLToPath(import.meta.url));
-const axe = readFileSync(join(here, "../../../node_modules/axe-core/axe.min.js"), "utf8");
-const folder = process.env.PAGES || mkdtempSync(join(tmpdir(), "page-"));
-const day = 86400, first = 1793527200;
-const hash = (i) => (0x9e3779b1 * (i + 7) % 0xffffffff >>> 0).toString(16).padStart(8, "0") + "aa";
-let seed = 1;
-const random = () => { seed = seed * 48271 % 2147483647; return seed / 2147483647; };
-const page = (kind, title, more) => ({schema: 1, tool: "0.1.0", kind, title, kicker: ["sample"], headline: [[title, "worse"]], grounds: ["One sentence with `code`."], repository: "", served: false, ...more});
-
-// Every tenth benchmark became slower, by up to 60 %, each at a different commit.
-function history({commits = 30, count = 4, name = (i) => `BM_${i}`, subject = (i) => `Change number ${i}`} = {}) {
-  const benchmarks = Array.from({length: count}, (_, i) => {
-    const at = i % 10 ? -1 : 5 + (i * 7) % (commits - 10), size = 1.1 + (i % 60) / 120, levels = [];
-    for (let run = 0; run < commits; run += 1) levels.push(Math.round(5000 * (at >= 0 && run >= at ? size : 1) * (1 + 0.01 * random())));
-    const percent = `+${Math.round(100 * size - 100)} %`, slower = at >= 0;
-    return {id: `b-${i}`, name: name(i), about: "", unit: " µs", decimals: 3, better: "less", value: `${levels.at(-1) / 1000} µs`, change: slower ? percent : "", tone: slower ? "worse" : "", since: slower ? "2 Nov 2026" : "",
-      tolerance: {low: 4780, high: 5280, text: "± 5 % tolerance"}, noise: 2, limit: 5, limits: [], events: [], steps: [["Find the function", `swarmperf profile b-${i}`]],
-      lines: [{machine: "AMD EPYC", from: 0, values: levels.map((level, run) => run ? level - levels[run - 1] : level)}],
-      changes: slower ? [{at, to: commits - 1, kind: "step", tone: "worse", text: percent, before: 5025, after: Math.round(5025 * size),
-        labels: ["5.025 µs", `${(5.025 * size).toFixed(3)} µs`], words: `${percent}: 5.025 → ${(5.025 * size).toFixed(3)} µs`}] : []};
-  });
-  const slower = benchmarks.flatMap((one, index) => one.changes.map(({at, text}) => ({title: subject(at), author: "Ana", day: "2 Nov 2026", age: "3 days", owner: "", commit: hash(at), url: "", range: [hash(at - 1), hash(at)],
-    entries: [{benchmark: index, text: `is ${text.slice(1)} slower`, change: text, was: "", before: "5.03 µs", after: "6 µs", steps: one.steps}]})));
-  return page("history", `${slower.length} of ${count} benchmarks are slower`, {benchmarks, slower, runs: {time: Array.from({length: commits}, (_, i) => i ? day : first), commit: Array.from({length: commits}, (_, i) => hash(i)),
-    subject: Array.from({length: commits}, (_, i) => subject(i)), author: Array.from({length: commits}, (_, i) => i % 2), authors: ["Ana", "Luis"], session: Array.from({length: commits}, (_, i) => i + 1)}});
-}
-
-function gate({count = 3, name = (i) => `BM_${i}`} = {}) {
-  const kinds = [["slower", "▲", "worse", 48], ["unsure", "?", "", 5], ["same", "=", "", 0]];
-  const results = Array.from({length: count}, (_, i) => {
-    const [word, sign, tone, middle] = kinds[Math.min(i, 2)];
-    return {id: `b-${i}`, name: name(i), about: "", word, sign, tone, text: tone && "is 48 % slower", change: `+${middle} %`, interval: `+${middle - 2} to +${middle + 2} %`, before: "5.2 µs", after: "7.7 µs", count: 12, note: tone && "changed: checksum", remark: tone && "changed: checksum",
-      pairs: Array.from({length: 12}, () => Math.round(10 * (middle - 3 + 6 * random())) / 10), middle, low: middle - 2, high: middle + 2, tolerance: 5, unit: " %", better: "less", functions: tone ? ["checksum"] : [],
-      launches: {unit: " µs", decimals: 2, before: [520, 521, 519], after: [770, 771, 772]}, metrics: [["peak memory", "12 MiB", "12 MiB", "0 %"]], steps: tone ? [["Find the function", "swarmperf profile BM_0"]] : []};
-  });
-  const call = (name, share, kind, inner = []) => ({name, share, change: "+2 µs", kind, inner});
-  return page("comparison", "Gate failed: BM_0 is 48 % slower", {results, chance: "98 % interval", steps: results[0].steps, method: ["12 pairs."], notes: [{code: "N060", subject: "", text: "both versions take turns", urgent: false}],
-    sides: {before: {name: "HEAD", commit: "", url: ""}, after: {name: "here", commit: "", url: ""}, url: ""},
-    profiles: [{id: "b-0", name: name(0), about: "", paired: true, answer: "`checksum` takes 2 µs longer.", versions: "main → feature, 2 Nov 2026", functions: [["checksum", 1, "5 µs", "7 µs", "+2 µs", "worse"]], calls: call("all", 1, "runtime", [call("checksum", 0.9, "slower", [call("mix", 0.2, "library")])])}]});
-}
-
-function run() {
-  const status = ["missed", "met", "unsure", "unmeasured"];
-  const list = Array.from({length: 12}, (_, i) => ({section: `${1 + i % 3}. part`, title: `target ${i}`, value: i % 4 < 3 ? `${i} ms` : "", interval: "", target: "< 5 ms", status: status[i % 4], tier: 1 + i % 3, times: i % 4 < 3 ? 10 ** (i % 5 - 1) : null, benchmark: "b", note: "", advice: "To see why: `swarmperf profile b`"}));
-  return page("run", "3 of 9 targets are met", {targets: {text: "3 of 9 targets are met", rest: ", 1 must-have isn't", open: "", list, groups: [{name: "can be improved", targets: [4, 8]}, {name: "at this machine's limit", targets: [0]}], scores: [["overall", "71", "B", "100 %"]], earlier: [["1 Dec", "60"], ["2 Dec", "71"]]},
-    peers: ["native", "node"].map((platform) => ({name: "dot", case: "dot/n=9", platform, against: "naive", times: 20.9, text: "20.9 times", low: 20, high: 21, own: "1 µs", other: "21 µs", id: "b"})),
-    platforms: [{name: "dot", case: "dot/n=9", id: "b", values: [["native", "41 ns", 1], ["node", "88 ns", 2.1], ["chromium", "90 ns", 2.2]]}],
-    growth: [{title: "tasks", what: "tasks a second", lines: [{name: "workers=1", points: [[1, 285600, "286 k/s", 100], [10, 283900, "284 k/s", 10]], linear: []}]}],
-    processes: [{id: "b", name: "b", about: "", pairs: [-1.2, 0, 0.4], low: null, high: null, launches: {unit: " µs", decimals: 2, before: [], after: [889, 900, 904]}}],
-    tables: [{id: "earlier", title: "Since the run before", note: "", columns: [["Benchmark", "name"], ["Change", "number"], ["Before → now", "ends"]], rows: [["a", ["+9 %", 0.09, "worse"], "9 → 10 µs"]], more: ""},
-      {id: "values", title: "Values of the newest run", note: "", columns: [["Benchmark", "name"], ["Median", "number"]], rows: [[["b", null, "", "b"], ["9 µs", 9e-6]], ["a", ["10 µs", 1e-5]], ["c", ["800 ns", 8e-7]]], more: ""}]});
-}
-
-// A run of a project that declares its charts.
-function plan() {
-  const facts = run(), platforms = ["native/avx2", "node/simd", "chromium/simd"];
-  Object.assign(facts.targets.list[0], {limited_by: "limited by memory: as fast as copying", note: "limited by memory: as fast as copying; worst of 34"});
-  const bar = (platform, value, marks = []) => ({platform, value, text: `${value}×`, details: "", old: false, marks});
-  const axis = {log: true, from: 0.5, to: 20, origin: 1, ticks: [[1, "1×"], [10, "10×"]]}, common = {category: "Kernels", note: "", across: "", ratio: true};
-  const points = [1, 10, 50].map((x) => ({x, value: 100 + x, text: `${100 + x} /s`, details: "", old: false}));
-  return {...facts, tables: [], notes: [{code: "W1", subject: "", text: "A warning. ".repeat(300), urgent: true}],
-    answers: [["Score, out of 100", "71", "", "score"], ["Must-haves", "1 missed", "worse", "must-haves"], ["Ahead of Eigen?", "Yes", "better", "chart-2"], ["Scales?", "No", "worse", "chart-3"]]
-      .map(([question, answer, tone, to]) => ({question, answer, tone, to, text: "The reason, in a few words"})),
-    charts: [{...common, id: "chart-1", title: "Plain loop", axis, rows: [{name: "dot", bars: platforms.map((platform) => bar(platform, 9))}, {name: script_injection, bars: []}]},
-      {...common, id: "chart-2", title: "Eigen", axis, rows: [{name: "dot", bars: [bar("node/relaxed", 0.7), bar("native/avx512", 2, [{kind: "limit", value: 10, text: "at most 10×"}])]}]},
-      {...common, id: "chart-3", category: "Swarm", title: "Throughput", across: "agents", ratio: false, axis: {log: false, from: 0, to: 200, origin: 0, ticks: [[0, "0"], [200, "200 /s"]]},
-        lines: platforms.map((platform) => ({name: "1 worker", platform, points}))},
-      {...common, id: "chart-4", category: "Swarm", title: "Memory"}]};
-}
-
-// Bundles and joins the files as harness/CMakeLists.txt and harness/report/html.cpp do.
-const script = buildSync({entryPoints: [join(here, "main.js")], bundle: true, minify: true, format: "esm", write: false}).outputFiles[0].text;
-const style = ["../../../node_modules/uplot/dist/uPlot.min.css", "charts.css", "style.css"].map((file) => readFileSync(join(here, file), "utf8")).join("\n");
-function write(name, facts) {
-  const marks = {title: facts.title, nonce: "n1", style, script, facts: JSON.stringify(facts).replaceAll("<", "\\u003c"),
-    meta: `<meta http-equiv="Content-Security-Policy" content="default-src 'none'; img-src data: blob:; style-src-elem 'nonce-n1'; style-src-attr 'unsafe-inline'; script-src 'nonce-n1'">`,
-    header: `<p class="kicker">sample</p><h1><span class="worse">${facts.title}</span></h1><p class="grounds">One sentence.</p>`,
-    plain: `<table class="plain"><tr><th scope="row">BM_0</th><td class="worse">+48 %</td></tr></table>`};
-  writeFileSync(join(folder, `${name}.html`), readFileSync(join(here, "page.html"), "utf8").replace(/{{(\w+)}}/g, (all, mark) => marks[mark]));
-}
-
-const script_injection = "</script><script>window.pwned=1</script><img src=x onerror=window.pwned=1>";
+const axe = readFileSync(new URL("../../../node_modules/axe-core/axe.min.js", import.meta.url), "utf8");
 const prefixed = (i) => i ? `company/product/module/benchmarks/of/the/parser/case-${i}` : `${"x".repeat(9997)}end`;
-let browser;
-before(async () => {
-  if (skip) return;
+before(() => {
   write("history", history());
   write("gate", gate());
   const nine = gate({count: 9});
@@ -132,8 +43,8 @@ before(async () => {
   Object.assign(missed, {summary: "1.3× at worst; 17 of 34 cases met", limit: "at least 6×"});
   Object.assign(byPlatform, {failed: "`core/dot` (node/simd)", failures: ["core/dot node/simd, round 0: killed by signal 11"]});
   byPlatform.targets.must_haves = {platforms: ["native", "node"], rows: [
-    {target: 1, caveat: "", cells: [null, met]}, {target: 0, caveat: "a caveat", cells: [met, missed]}, {target: 5, caveat: "", cells: [met, lacking]},
-    {target: 2, caveat: "", cells: [null, null]}]};
+    {target: 9, caveat: "", cells: [null, met]}, {target: 0, caveat: "a caveat", cells: [met, missed]}, {target: 3, caveat: "", cells: [met, lacking]},
+    {target: 6, caveat: "", cells: [null, null]}]};
   write("by-platform", byPlatform);
   const unmeasured = gate({count: 20}).results.map((one) => ({...one, word: "same", sign: "=", tone: "", text: "", change: "", interval: "", before: "", after: "", pairs: [], middle: null, steps: []}));
   write("unmeasured", {...gate(), results: unmeasured, steps: [], profiles: []});
@@ -156,52 +67,14 @@ before(async () => {
   counts.benchmarks[2].lines[0].values = [2000, ...Array(28).fill(0), 300];
   write("differences", counts);
   write("hostile", {...history({count: 300, name: (i) => i === 10 ? `\u05e9\u05dc\u05d5\u05dd ${script_injection}` : prefixed(i), subject: (i) => i % 2 ? script_injection : "word ".repeat(400)}), kind: "comparison", results: gate({count: 300, name: prefixed}).results});
-  browser = await chromium.launch({executablePath: findBrowser(), args: [...browserArguments, "--disable-gpu"]});
 });
-after(async () => {
-  await browser?.close();
-  if (!process.env.PAGES) rmSync(folder, {recursive: true});
-});
-
-// A new context costs as much as most tests, and a report stores nothing in it, so pages with the same setting share one.
-const contexts = new Map();
-
-// Opens a page offline. Any request, console message or error fails the test.
-async function open(t, address, {width = 1440, height = 900, scheme = "light", scripts = true} = {}) {
-  if (!contexts.has(scripts)) {
-    contexts.set(scripts, await browser.newContext({javaScriptEnabled: scripts, offline: true}));
-    await contexts.get(scripts).newPage();  // Chromium would close the window with its last page.
-  }
-  const context = contexts.get(scripts);
-  context.setDefaultTimeout(300_000);  // a busy machine mustn't fail the test
-  const page = await context.newPage(), messages = [], [name, hash = ""] = address.split("#");
-  page.on("console", (message) => messages.push(message.text()));
-  page.on("pageerror", (error) => messages.push(String(error)));
-  page.on("request", (request) => { if (!/^(file|data|blob):/.test(request.url())) messages.push(request.url()); });
-  t.after(async () => {
-    await page.close();
-    assert.deepEqual(messages, []);
-  });
-  await page.setViewportSize({width, height});
-  await page.emulateMedia({colorScheme: scheme});
-  await page.addInitScript(recordCanvasLabels);
-  await page.goto(`${pathToFileURL(join(folder, `${name}.html`)).href}${hash && "#"}${hash}`);
-  return page;
-}
-
-// The browser reports a new hash in a later task, so the old view is still there when the action returns.
-async function navigate(page, action) {
-  await page.evaluate(() => { window.navigated = new Promise((done) => { window.addEventListener("hashchange", () => done(), {once: true}); }); });
-  await action();
-  await page.evaluate(() => window.navigated);
-}
 
 for (const [address, width, scheme] of [["history", 1440, "light"], ["history#b-0", 390, "dark"], ["gate", 390, "dark"], ["gate#b-0", 1440, "light"], ["run", 1440, "light"], ["plan", 1280, "light"], ["plan", 390, "dark"], ["hostile", 390, "light"],
   ["cause", 390, "dark"], ["anchored", 1440, "light"], ["by-platform", 390, "light"]]) {
   test(`${address}, ${width} pixels, ${scheme}: nothing overflows, no injected script runs, and axe finds no violations`, async (t) => {
     const page = await open(t, address, {width, scheme});
     if (address !== "hostile") await page.evaluate(() => { for (const details of document.querySelectorAll("details")) details.open = true; });
-    await page.waitForTimeout(200);
+    await page.evaluate(async () => { for (let frame = 0; frame < 6; ++frame) await new Promise(requestAnimationFrame); });
     assert.equal(await page.evaluate(() => window.pwned), undefined);
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= window.innerWidth));
     const cdp = await page.context().newCDPSession(page);  // the page's policy forbids other scripts, but the debugger is exempt
@@ -226,7 +99,7 @@ test("a failing gate shows its cause, then its changed rows, and folds the rest 
   const page = await open(t, "failing", {width: 1200, height: 800});
   const boxes = await Promise.all(["h1", ".cause mark", "tbody tr", "#same", "#accept"].map((part) => page.locator(part).first().boundingBox()));
   assert.ok(boxes.every(({y, height}, i) => y + height <= (boxes[i + 1]?.y ?? 800)), JSON.stringify(boxes));
-  assert.match(await page.locator(".cause h2").first().textContent(), /BM_CountWords0.*\+48 %/);
+  assert.match(await page.locator(".cause h2").first().textContent(), /BM_CountWords0.*\+48\s%/);
   assert.doesNotMatch(await page.locator("main").innerText(), /swarmperf accept|BM_CountWords5/);
 });
 
@@ -288,6 +161,7 @@ test("a gate and a step in a history show their cause: the line, the commit, the
     const cause = (await open(t, address)).locator(".cause:visible").first();
     assert.equal(await cause.locator("mark").textContent(), `    8    ${script_injection}\n`);
     assert.match(await cause.textContent(), /sum\.cpp:8; came with 4f2a1c9e01.*int checksum.*Allocations: 12 → 1,036/s);
+    if (address === "cause") await cause.getByText("Flame graph").click();
     assert.equal(await cause.locator(".flame .slower").textContent(), "checksum +2 µs");
   }
 });
@@ -309,7 +183,7 @@ test("the first screen of a plan has the score, the missed must-have with its re
   assert.deepEqual(await page.locator("#must-haves td b").allInnerTexts(), ["missed", "unsure", "not measured yet", "met"]);
   assert.equal(await page.locator("#must-haves th").first().innerText(), "target 0\nb");
   assert.equal(await page.locator("#must-haves td.wrap").first().innerText(), "limited by memory: as fast as copying\nworst of 34");
-  assert.deepEqual(await page.locator("#misses th").allInnerTexts(), ["target 4\nb", "target 8\nb"]);
+  assert.deepEqual(await page.locator("#misses th").allInnerTexts(), ["target 8\nb", "target 4\nb"], "the larger gap is first");
   assert.equal(await page.locator("#plain-loop, #platforms, #growth-0").count(), 0, "declared charts replace the guessed ones");
   const order = await page.locator(".answers, #must-haves, #chart-1, #chart-4, #misses").evaluateAll((all) => all.map((one) => one.id || one.className));
   assert.deepEqual(order, ["answers", "must-haves", "misses", "chart-1", "chart-4"]);
@@ -321,12 +195,12 @@ test("must-haves have a column for each platform, the worst row first", async (t
   assert.deepEqual(rows, [["Native", "Node"], ["met", "missed"], ["unsure"], ["met", "not measured yet"], ["doesn't apply", "met"]]);
 });
 
-test("a must-have's cell has one sentence until it's opened, and a failed benchmark is on the first screen", async (t) => {
+test("a must-have's cell has its result and its cause until it's opened, and a failed benchmark is on the first screen", async (t) => {
   const page = await open(t, "by-platform", {width: 390, height: 800});
-  const cell = page.locator("#must-haves tbody tr").first().locator("details").last();
-  assert.equal(await cell.innerText(), "missed: 1.3× at worst; 17 of 34 cases met");
+  const cell = page.locator("#must-haves tbody tr").first().locator("td > div").last();
+  assert.equal(await cell.innerText(), "missed: 1.3× at worst; 17 of 34 cases met\nlimited by memory: as fast as copying");
   await cell.locator("summary").click();
-  assert.match(await cell.innerText(), /\na caveat\n.*limited by memory: as fast as copying\nworst of 34/s);
+  assert.match(await cell.innerText(), /\na caveat\n.*worst of 34/s);
   const box = await page.locator("#failed").getByText("core/dot").boundingBox();
   assert.ok(box.y + box.height <= 800, JSON.stringify(box));
 });
@@ -387,7 +261,6 @@ test("a chart can be explored with the mouse and the keyboard, zoomed, and saved
   assert.match(await statusLine.innerText(), /Change number 28/);
   const picture = () => plot.locator("canvas").evaluate((canvas) => canvas.toDataURL()), whole = await picture();
   await page.keyboard.press("+");
-  await page.waitForTimeout(100);
   assert.notEqual(await picture(), whole);
   const saved = async (button) => {
     const [download] = await Promise.all([page.waitForEvent("download"), button.click()]), bytes = readFileSync(await download.path());
@@ -395,7 +268,7 @@ test("a chart can be explored with the mouse and the keyboard, zoomed, and saved
     return [bytes.toString("latin1", 1, 4), bytes.readUInt32BE(16), bytes.length > 5000];
   };
   assert.deepEqual(await saved(page.getByRole("button", {name: /^Save picture/}).first()), ["PNG", 1880, true]);
-  await page.goto(pathToFileURL(join(folder, "run.html")).href);
+  await page.goto(new URL("run.html", page.url()).href);
   assert.deepEqual(await saved(page.locator("#targets").getByRole("button", {name: /^Save picture/})), ["PNG", 1880, true]);
 });
 
@@ -447,7 +320,7 @@ test("changes of fractions and counts are shown as differences, and the largest 
   await page.locator(".detail").getByRole("button", {name: "Change", exact: true}).focus();
   await page.keyboard.press("Enter");
   await page.keyboard.press("Enter");
-  assert.deepEqual((await names()).slice(0, 3), ["BM_1", "BM_2", "BM_0"]);
+  assert.deepEqual(await names(), ["BM_2", "BM_0", "BM_3", "BM_1"]);
 });
 
 test("the page of a benchmark without pairs doesn't mention pairs", async (t) => {

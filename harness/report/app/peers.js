@@ -8,12 +8,12 @@ const usuallyShown = 16;
 
 function ratioCard({id, title, note, rows, ratio = undefined}) {
   if (!rows.length) return undefined;
-  const section = make("section.card", {id});
+  const section = make("section.card", {id, "data-find": [title, ...rows.map(({name}) => name)].join(" ")});
   const show = (some) => {
     const values = some.flatMap(({bars}) => bars.map(({value}) => value)).filter((value) => value > 0);
     const from = Math.min(1, ...values), to = Math.max(2, ...values);
     const ticks = [0.01, 0.1, 1, 2, 10, 100, 1000].filter((value) => value >= from && value <= to).map((value) => [value, `${value}×`]);
-    section.replaceChildren(make("h2", title), make("p.muted", note), barChart({id, title, rows: some, ratio, axis: {log: true, from, to, origin: 1, ticks}}));
+    section.replaceChildren(make("h2", title), make("p.muted", note), barChart({id, title, rows: some, ratio, axis: {log: true, from, to, origin: 1, ticks}}, note));
     if (some.length < rows.length) section.append(make("button", {type: "button", click: () => show(rows)}, `Show all ${rows.length}`));
   };
   show(rows.slice(0, usuallyShown));

@@ -11,9 +11,13 @@ export function answers() {
 
 export function declaredCharts() {
   const charts = facts.charts || [];
-  const card = (chart) => make("section.card", {id: chart.id}, make("h3", chart.title),
-    make("p.muted", [chart.ratio && "How many times as fast", chart.note, !chart.ratio && chart.axis?.log && "Logarithmic scale"].filter(Boolean).join(". ")),
-    !chart.axis ? make("p", "Not measured on this machine") : chart.lines ? lineChart(chart) : barChart(chart), chart.best && make("p.best", chart.best));
+  const card = (chart) => {
+    const note = [chart.ratio && "How many times as fast", chart.note, !chart.ratio && chart.axis?.log && "Logarithmic scale"].filter(Boolean).join(". ");
+    const titled = {...chart, title: [chart.category, chart.title].filter(Boolean).join(": ")};
+    return make("section.card", {id: chart.id, "data-find": [titled.title, ...(chart.lines ?? chart.rows ?? []).map(({name}) => name)].join(" ")},
+      make("h3", chart.title), make("p.muted", note),
+      !chart.axis ? make("p", "Not measured on this machine") : (chart.lines ? lineChart : barChart)(titled, note), chart.best && make("p.best", chart.best));
+  };
   return [...new Set(charts.map(({category}) => category))].map((name) =>
     make("section.category", make("h2", name || "Charts"), make("div", charts.filter(({category}) => category === name).map(card))));
 }

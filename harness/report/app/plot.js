@@ -1,17 +1,17 @@
-// Helpers for all uPlot charts: axes, colours, drawing text on the canvas, and navigation by mouse or keyboard.
+// Helpers for all uPlot charts: axes, colours, and drawing text on the canvas.
 import uPlot from "uplot";
 import {colour, make} from "./elements.js";
 
-export function plot(width, height, zoom, {series, axes: [across, up], hooks, padding, ...rest}, data) {
-  const paint = colour("muted"), font = `${11 * zoom}px system-ui, "DejaVu Sans", sans-serif`;
-  const axis = {stroke: paint, font, ticks: {show: false}, gap: 6 * zoom};
+export function plot(width, height, density, {series, axes: [across, up], hooks, padding, ...rest}, data) {
+  const paint = colour("muted"), font = `${11 * density}px system-ui, "DejaVu Sans", sans-serif`;
+  const axis = {stroke: paint, font, ticks: {show: false}, gap: 6 * density};
   const holder = make("div.chart");
   holder.chart = new uPlot({
-    width: width * zoom, height: height * zoom, padding: padding.map((side) => side * zoom), pxAlign: false, legend: {show: false},
-    cursor: {y: false, drag: {x: true, y: false}, points: {size: 9}},
-    series: [{}, ...series.map((one) => ({spanGaps: true, ...one, width: (one.width ?? 1.5) * zoom, points: {show: false, ...one.points, size: 6 * zoom, width: 0}}))],
-    axes: [{...axis, grid: {show: false}, size: 26 * zoom, space: 70 * zoom, ...across},
-      {...axis, grid: {stroke: colour("line"), width: zoom}, size: 48 * zoom, space: 34 * zoom, ...up}],
+    width: width * density, height: height * density, padding: padding.map((side) => side * density), pxAlign: false, legend: {show: false},
+    cursor: {y: false, drag: {x: false, y: false}, points: {size: 9}},
+    series: [{}, ...series.map((one) => ({spanGaps: true, ...one, width: (one.width ?? 1.5) * density, points: {show: false, ...one.points, size: 6 * density, width: 0}}))],
+    axes: [{...axis, grid: {show: false}, size: 26 * density, space: 70 * density, ...across},
+      {...axis, grid: {stroke: colour("line"), width: density}, size: 48 * density, space: 34 * density, ...up}],
     hooks, ...rest,
   }, data, holder);
   return holder;
@@ -33,8 +33,8 @@ export function coveringScale(steps, extent = (chart, low, high) => [low, high],
 }
 
 // Returns functions that draw on a chart's canvas in device pixels. `to` holds the bounds of the plot area.
-export function penOf(chart, zoom) {
-  const {ctx, bbox: {left, top, width, height}} = chart, ratio = devicePixelRatio * zoom;
+export function penOf(chart, density) {
+  const {ctx, bbox: {left, top, width, height}} = chart, ratio = devicePixelRatio * density;
   // uPlot caches the font that it last set, so that font has to be restored.
   const inFont = (bold, act) => {
     ctx.save();
@@ -94,23 +94,4 @@ export function penOf(chart, zoom) {
       ctx.fillRect(x, y, wide, high);
     },
   };
-}
-
-// The arrow keys move from point to point, + and - zoom, and Escape resets the zoom.
-export function walk(chart, event) {
-  if (!chart) return;
-  const [x] = chart.data, {min, max} = chart.scales.x, now = chart.cursor.idx ?? x.length;
-  if (event.key === "ArrowLeft" || event.key === "ArrowRight") {
-    const to = Math.min(x.length - 1, Math.max(0, now + (event.key === "ArrowLeft" ? -1 : 1)));
-    chart.setCursor({left: chart.valToPos(x[to], "x"), top: 0});
-  } else if (event.key === "+" || event.key === "-") {
-    const half = (max - min) * (event.key === "+" ? 0.25 : 1), middle = x[now] ?? (min + max) / 2;
-    chart.setScale("x", {min: Math.max(x[0], middle - half), max: Math.min(x.at(-1), middle + half)});
-  } else if (event.key === "Escape" && max - min < x.at(-1) - x[0]) {
-    chart.setScale("x", {min: x[0], max: x.at(-1)});
-  } else {
-    return;
-  }
-  event.preventDefault();
-  event.stopPropagation();
 }

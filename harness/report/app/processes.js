@@ -1,7 +1,7 @@
 // Draws each process of the newest run as a point. The wider the spread, the less stable the benchmark is.
 import {counted, make} from "./elements.js";
 import {processes} from "./facts.js";
-import {figure, whenSeen} from "./figure.js";
+import {chartTitle, figure, whenSeen} from "./figure.js";
 import {everyLaunch} from "./results.js";
 import {strip, stripAxis, stripScale} from "./strip.js";
 
@@ -21,8 +21,8 @@ export function withProcesses({columns, rows, ...more}) {
 }
 
 // Charts the processes of one benchmark, in its own unit.
-export function everyProcess({id, name, launches}) {
-  const title = `${name.slice(0, 200)}: every process`, count = launches.after.length;
+export function everyProcess(one) {
+  const {id, launches} = one, title = `${chartTitle(one)}: every process`, count = launches.after.length;
   return figure({address: id, title, height: 180, says: `${counted(count, "process")}, in the order measured`,
-    legend: "Every process of the newest run, in the order measured"}, (width, zoom) => everyLaunch({launches}, width, zoom));
+    legend: "Every process of the newest run, in the order measured"}, (width, density) => everyLaunch({launches}, width, density));
 }

@@ -1,6 +1,6 @@
 // Begins the page of a history: a table of what changed at which commit, and then the charts of each category of benchmarks.
 import {commitOf, common, counted, hashOf, listed, make, nameOf, part} from "./elements.js";
-import {benchmarks, facts, linesOf, runs} from "./facts.js";
+import {benchmarks, facts, runs} from "./facts.js";
 import {historyChart} from "./history.js";
 import {changeOf} from "./slowdowns.js";
 import {drawnLater} from "./spark.js";
@@ -8,10 +8,14 @@ import {table} from "./table.js";
 
 // Lists open slowdowns first, and otherwise the newest change. A speed-up that only undid a slowdown stands in that one's row.
 export function timeline() {
-  const most = 12, isOpen = ({one, change}) => change.tone === "worse" && one.tone === "worse" && change.fixed === undefined;
-  const isGain = (one, change) => one.tone === "better" && change === one.changes.findLast(({counts}) => counts);
+  const isOpen = ({one, change}) => change.tone === "worse" && one.tone === "worse" && change.fixed === undefined;
+  // Each benchmark that the headline counts as faster has a row, even if none of its steps is beyond the tolerance by itself.
+  const gainOf = ({tone, changes}) => {
+    const gains = changes.filter((change) => tone === "better" && change.tone === "better" && change.counts !== undefined);
+    return gains.findLast(({counts}) => counts) ?? gains.at(-1);
+  };
   const rows = benchmarks.flatMap((one) => one.changes
-    .filter((change) => change.counts && (isGain(one, change) || !one.changes.some(({fixed}) => fixed === change.at)))
+    .filter((change) => change === gainOf(one) || change.counts && !one.changes.some(({fixed}) => fixed === change.at))
     .map((change) => ({one, change})));
   if (!hasCategories() || !rows.length) return undefined;
   rows.sort((a, b) => Number(isOpen(b)) - Number(isOpen(a)) || b.change.at - a.change.at);
@@ -25,8 +29,7 @@ export function timeline() {
   const cells = (row) => [listed(row.one), changeOf(row.change.fixed === undefined ? row.change.tone : "", row.change.text, row.one.metric),
     make("span", row.change.kind === "drift" ? "slowly, since " : "", suspects(row.change)), make("span", state(row))];
   return make("section.card", {id: "timeline"}, make("h2", "What changed"),
-    table([["Benchmark", "name"], ["Change", "number"], ["Commit", "wrap"], ["Today", "wrap"]], rows.slice(0, most).map(cells), {label: "What changed", kind: "stacked"}),
-    rows.length > most && make("p.muted", `${rows.length - most} more are in the charts below.`));
+    table([["Benchmark", "name"], ["Change", "number"], ["Commit", "wrap"], ["Today", "wrap"]], rows.map(cells), {label: "What changed", kind: "stacked", shownRows: 12}));
 }
 
 // Further metrics only get a chart if they have a target, or have changed.
@@ -51,6 +54,7 @@ export function historyByCategory() {
   const hasChanged = ({change, changes}) => change || changes.some(({counts}) => counts);
   const chart = (one) => make("div", make("p", make("a", {href: `#${one.id}`}, one.platform), " ", make("b", one.value)), historyChart(one, {height: 170}));
   const card = (/** @type {any[]} */ platforms) => make(platforms.length > 1 ? "section.card.whole" : "section.card",
+    {"data-find": [platforms[0].name, ...platforms.flatMap(({platform, metric}) => [platform, metric])].join(" ")},
     make("h3", nameOf(platforms[0].name, 100), make("span.muted", ` ${platforms[0].metric}`)), make("div.platforms", platforms.map(chart)));
   const category = (own) => {
     const shown = new Set(own.filter((platforms) => platforms.some(hasChanged)));
@@ -73,8 +77,7 @@ function steadyBenchmarks(histories) {
 
 // Lists every benchmark, starting with those that changed.
 export function allBenchmarks() {
-  const newest = (one) => (linesOf(one).at(-1)?.points.at(-1)?.value ?? 0) / 10 ** one.decimals;
-  const rowOf = (one) => [listed(one), drawnLater(one), changeOf(one.tone, one.change, one.since && `since ${one.since}`), [one.value, newest(one)]];
+  const rowOf = (one) => [listed(one), drawnLater(one), changeOf(one.tone, one.change, one.since && `since ${one.since}`), one.value];
   return part("benchmarks", "All benchmarks", common && `… is ${common}`, () => table(
     [["Benchmark", "name"], ["History", "drawn"], ["Change", "number"], ["Newest", "number"]], benchmarks.map(rowOf), {label: "All benchmarks", kind: "stacked"}),
   !hasCategories());
