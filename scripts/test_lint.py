@@ -27,7 +27,8 @@ UNTYPED = "export function twice(value) { return 2 * value; }\n"
 # Each case has the checker, a file, a text of it that passes, and one with a mistake.
 MISTAKES = {
     "header": ("clang-tidy", "harness/new.h", "inline double half(int n) { return n / 2.0; }\n", "inline double half(int n) { return 1.0 * (n / 2); }\n"),
-    "unreachable code in a page": ("eslint", "harness/report/app/new.js", "export function one() { return 1; }\n", "export function one() { return 1; one(); }\n"),
+    "unreachable code in a page": ("eslint", "harness/report/app/new.js",
+                                   "export function one() { return 1; }\n", "export function one() { return 1; one(); }\n"),
     "missing import in a page": ("tsc", "harness/report/app/new.js", 'import {twice} from "./loose.js";\ntwice(3);\n', "twice(3);\n"),
     "new script of a page without types": ("tsc", "harness/report/app/new.js", 'export {twice} from "./loose.js";\n', UNTYPED),
     "new script without types": ("tsc", "packaging/new.mjs", 'export {twice} from "./loose.mjs";\n', UNTYPED),
