@@ -1,21 +1,26 @@
 // Compares implementations and platforms, for a project that doesn't declare its charts.
+import {barChart} from "./bars.js";
+import {make} from "./elements.js";
+import {facts} from "./facts.js";
+import {collator} from "./table.js";
+
 const usuallyShown = 16;
 
 function ratioCard({id, title, note, rows, ratio = undefined}) {
   if (!rows.length) return undefined;
-  const section = make("section.card", {id});
+  const section = make("section.card", {id, "data-find": [title, ...rows.map(({name}) => name)].join(" ")});
   const show = (some) => {
     const values = some.flatMap(({bars}) => bars.map(({value}) => value)).filter((value) => value > 0);
     const from = Math.min(1, ...values), to = Math.max(2, ...values);
     const ticks = [0.01, 0.1, 1, 2, 10, 100, 1000].filter((value) => value >= from && value <= to).map((value) => [value, `${value}×`]);
-    section.replaceChildren(make("h2", title), make("p.muted", note), barChart({id, title, rows: some, ratio, axis: {log: true, from, to, origin: 1, ticks}}));
+    section.replaceChildren(make("h2", title), make("p.muted", note), barChart({id, title, rows: some, ratio, axis: {log: true, from, to, origin: 1, ticks}}, note));
     if (some.length < rows.length) section.append(make("button", {type: "button", click: () => show(rows)}, `Show all ${rows.length}`));
   };
   show(rows.slice(0, usuallyShown));
   return section;
 }
 
-function peers() {
+export function peers() {
   const all = facts.peers || [], note = "How many times as fast, at the size where ours does worst";
   const rowsOf = (some, nameFor) => [...new Set(some.map(nameFor))].map((name) => ({name, bars: some.filter((one) => nameFor(one) === name)
     .sort((a, b) => collator.compare(a.platform, b.platform)).map((one) => ({platform: one.platform, value: one.times, text: `${Number(one.times.toPrecision(3))}×`,
@@ -27,7 +32,7 @@ function peers() {
   ];
 }
 
-function platforms() {
+export function platforms() {
   const rows = (facts.platforms || []).map(({name, case: which, values}) => ({name, bars: values.map(([platform, text, value]) => ({platform, text, value, details: which}))}));
   return ratioCard({id: "platforms", title: "Native, Node and browser", note: "How many times as long as the first", rows});
 }
