@@ -2,6 +2,7 @@
 import tomllib
 
 import scripted
+from team_model import page_facts
 from test_fail_on import RULES
 
 SIZES = {f"scan/{16 * number}": 1000 * number for number in range(1, 33)}
@@ -24,6 +25,9 @@ def test_a_family_has_one_row_and_one_limit(project, tmp_path):
     top, folded = (tmp_path / "comment.md").read_text().split("<details>", 1)
     assert len(top.splitlines()) <= 25 and top.count("slower | <code>scan/") == 1 and folded.count("slower | <code>scan/") == 32
     assert "swarmperf accept 'scan/*' --limit" in folded
+    facts = page_facts(project)
+    assert [row["group"]["others"] for row in facts["results"] if row["word"] == "slower" and "is_folded" not in row] == [" and 31 more"]
+    assert "Geometric mean of 33 times" in facts["grounds"][1]
     assert list(accepted_limits(project)) == ["scan/*"]
     project.commit("Accept")
     assert project.call("gate", "--base", base).code == 0

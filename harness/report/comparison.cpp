@@ -25,6 +25,7 @@
 #include "harness/text/row_remark.h"
 #include "harness/text/row_values.h"
 #include "harness/text/text.h"
+#include "harness/text/verdict_groups.h"
 
 namespace page {
 namespace {
@@ -176,9 +177,15 @@ void add_comparison(const ReportData& report, json& page) {
   const Session& session = report.measured.session;
   const ComparisonResult& compared = report.result;
   json results = json::array();
+  const std::vector<VerdictGroup> groups = grouped_rows(compared.verdicts);
   for (const Verdict& v : compared.verdicts) {
     if (is_control(v.series.benchmark)) continue;
     json result = result_of(v, report);
+    if (const auto group = std::ranges::find(groups, &v, &VerdictGroup::first); group == groups.end()) {
+      result["is_folded"] = true;
+    } else if (group->others > 0) {
+      result["group"] = {{"others", others_text(*group)}, {"range", family_range_text(*group)}};
+    }
     add_pairs(v, result);
     result["cause"] = cause_json(v, row_values(v, ""), report);
     if (shown_as(v) == Shown::slower && session.base && session.head) result["steps"] = steps_of(compared, {v});

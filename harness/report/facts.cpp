@@ -24,6 +24,7 @@
 #include "harness/text/command_line.h"
 #include "harness/text/command_pair.h"
 #include "harness/text/file_text.h"
+#include "harness/text/geometric_mean.h"
 #include "harness/text/headline.h"
 #include "harness/text/plural.h"
 #include "harness/text/printable_text.h"
@@ -132,6 +133,8 @@ void add_comparison_headline(const ReportData& report, json& page) {
                   tone_of(c.result, report.result.verdicts));
   add_supporting_sentence(page, unfinished_session_text(s));
   add_supporting_sentence(page, c.grounds.empty() ? grounds(report.result.verdicts) : visible(c.grounds));
+  if (const std::string mean = geometric_mean_text(report.result.verdicts); !mean.empty())
+    add_supporting_sentence(page, mean + ".");
 }
 
 // If the project has targets, begins the headline with how many of them are met, and returns true.

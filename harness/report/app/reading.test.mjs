@@ -262,3 +262,14 @@ test("lines of one platform don't borrow another's colour or hide each other, an
   assert.equal(new Set([...ofOthers, ...own]).size, 5);
   assert.match(await page.locator("#chart-5 figcaption").innerText(), /^star = ring/);
 });
+
+test("a family has one row, and a search finds its other members", async (t) => {
+  const facts = gate({count: 12}), slower = facts.results.find(({word}) => word === "slower");
+  const member = (size) => ({...slower, id: `scan-${size}`, name: `scan/${size}`, cause: null, is_folded: size !== 64});
+  facts.results = [{...member(64), group: {others: " and 2 more", range: "scan/* ranges from +9 % to +30 %"}}, member(16), member(32),
+    ...facts.results.filter(({word}) => word === "same")];
+  const page = await show(t, facts), rows = () => page.locator("tbody tr:visible", {hasText: "scan/"}).locator("th").allInnerTexts();
+  assert.match((await rows()).join("|"), /^scan\/64\s+and 2 more\s+scan\/\* ranges from \+9 % to \+30 %[^|]*$/);
+  await page.locator("#find").fill("scan/32");
+  assert.match((await rows()).join("|"), /^scan\/32[^|]*$/);
+});

@@ -12,7 +12,8 @@ export function allResults() {
   const isBelowTolerance = ({word, middle, tolerance, better}) => word === "slower" && better === "less" && middle > 0 && middle < tolerance;
   if (!results.length) return [];
   const calm = results.filter(({word}) => ["same", "new", "skipped"].includes(word)), others = results.filter((one) => !calm.includes(one));
-  const scale = results.some(({pairs}) => pairs?.length) && stripScale(results), isShort = calm.length <= 12 && !others.length, first = isShort ? calm : others;
+  const scale = results.some(({pairs}) => pairs?.length) && stripScale(results), isShort = calm.length <= 12 && !others.length, first = isShort ? calm : others.filter((one) => !one.is_folded);
+  const folded = others.filter((one) => one.is_folded);
   const next = facts.steps?.length ? facts.steps : (others.find(({word}) => word === "slower") || others[0])?.steps;
   const remarks = [scale && make("p.legend", stripLegend(facts.chance)), common && make("p.legend", "… is ", make("span.name", common)),
     others.some(isBelowTolerance) && make("p.legend", "A slowdown can be just below the tolerance: its first pairs were above it, and the new ones, which the row shows, didn't rule that out."),
@@ -30,7 +31,9 @@ export function allResults() {
   const title = ([one, ...more]) => [nameOf(one.name, 160), one.about && hasOtherCause(one) && ` on ${one.about}`, " ", make(`span.whole.${one.tone}`, `${one.sign} ${typeset(one.change)}`), more.length > 0 && ` and ${more.length} more`];
   const textOf = (alike) => [...alike.map(({name}) => name), alike[0].cause.text, alike[0].cause.commit].join(" ");
   return [causes.map((alike) => make("section.card", {"data-find": textOf(alike)}, causeOf(alike[0].cause, alike[0].id, title(alike)))),
-    make("section.card", pairsTable(first, scale, "What was compared"), remarks), unchanged, searchOrAccept(next, "accept")];
+    make("section.card", pairsTable(first, scale, "What was compared", !isShort), remarks),
+    folded.length > 0 && part("more", counted(folded.length, "similar result"), "", () => pairsTable(folded, scale, "Similar results"), false),
+    unchanged, searchOrAccept(next, "accept")];
 }
 
 // Nobody should accept a slowdown because that's what is offered, so only the commands that look for its cause are in sight.
@@ -39,7 +42,8 @@ export function searchOrAccept(list = [], id = "") {
   return [steps(searches, "", "flat"), rest.length > 0 && part(id, "If this is intended", "", () => steps(rest, ""), false)];
 }
 
-function pairsTable(some, scale, label) {
+function pairsTable(some, scale, label, showsGroups = false) {
+  const others = ({group}) => showsGroups && group && [group.others, group.range && make("small", group.range)];
   const width = 330;
   const why = ({remark, functions}) => [remark && make("small", remark), functions.length > 1 && make("small", "changed functions: ",
     functions.slice(0, 3).map((name, i) => [i > 0 && ", ", make("code", nameOf(name, 60))]))];
@@ -52,7 +56,7 @@ function pairsTable(some, scale, label) {
   const ends = (one) => one.before && one.after ? `${one.before} → ${one.after}` : one.after || one.before || one.text, hasEnds = some.some(ends);
   return table([["Benchmark", "name"], ["Change", "change"], ...hasEnds ? [["Before → after", "ends"]] : [],
     ...scale ? [[make("span", "Change of each pair", stripAxis(scale, width)), "strip"]] : []],
-    some.map((one) => [[[listed(one), why(one)], one.name], change(one), ...hasEnds ? [ends(one)] : [],
+    some.map((one) => [[[listed(one), others(one), why(one)], one.name], change(one), ...hasEnds ? [ends(one)] : [],
       ...scale ? [one.pairs?.length ? pairs(one) : ""] : []]), {label, kind: "stacked"});
 }
 
