@@ -2,7 +2,7 @@
 import tomllib
 
 import scripted
-from team_model import page_facts
+from test_history_answers import page_facts
 from test_fail_on import RULES
 
 SIZES = {f"scan/{16 * number}": 1000 * number for number in range(1, 33)}

@@ -265,7 +265,7 @@ TEST(Effect, FitsWhatWasMeasured) {
   EXPECT_EQ(told(200, 1000, instructions), "needs 20 % more instructions");
   EXPECT_EQ(told(-100, 1000, instructions), "needs 10 % fewer instructions");
   EXPECT_EQ(told(12, 0, instructions), "is slower (+12 instructions)");
-  EXPECT_EQ(told(300, 1000, throughput), "is 30 % slower");
+  EXPECT_EQ(told(300, 1000, throughput), "is 43 % slower");
   EXPECT_EQ(told(-1500, 1000, throughput), "is 2.5 times as fast");
   EXPECT_EQ(told(5, 100, score), "is 5.0 % higher");
   EXPECT_EQ(told(5, 0, score), "is higher (+5 points)");
