@@ -2,8 +2,8 @@
 import tomllib
 
 import scripted
-from test_history_answers import page_facts
 from test_fail_on import RULES
+from test_history_answers import page_facts
 
 SIZES = {f"scan/{16 * number}": 1000 * number for number in range(1, 33)}
 SLOWER = {name: round(time * (1.2 + time / 160_000)) for name, time in SIZES.items()}
