@@ -175,10 +175,9 @@ void BuildCode::add_scripts(const SuiteSpec& suite, const std::vector<std::strin
   // If any script reads files as text, it may read any of these.
   const bool reads_text = any_script(&SuiteFiles::reads_text);
   const bool needs_package = SuiteFiles::may_run_package_scripts(suite) || any_script(&SuiteFiles::names_package);
-  // Before version 5, Vitest doesn't show which files it runs, so this goes by the text of the project's scripts.
+  // If the suite doesn't show which files it runs, as Vitest before version 5 doesn't, the scripts' text decides.
   const bool lacks_functions = code.functions == nullptr || code.functions->code.empty();
-  const bool runs_all_scripts =
-      suite.kind == SuiteKind::vitest && lacks_functions && !any_script(&SuiteFiles::names_sources);
+  const bool runs_all_scripts = lacks_functions && !any_script(&SuiteFiles::names_sources);
   for (const std::string& file : files) {
     const bool is_package = file.ends_with("package.json");
     // A file that was opened but never executed is data, so its comments count.

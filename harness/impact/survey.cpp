@@ -94,8 +94,8 @@ bool Survey::replaces_trial(const Task& task) const {
 
 bool Survey::runs_equal_scripts(const Task& task) const {
   const SuiteKind kind = task.base_arm->suite.kind;
-  const bool runs_scripts = !is_whole_program(kind) && !language_of(kind).is_linked && kind != SuiteKind::jmh;
-  return runs_scripts && script_change_ != ScriptChange::other && !expects_late_costs(task);
+  const bool may_run_scripts = !is_whole_program(kind) && !language_of(kind).is_linked;
+  return may_run_scripts && script_change_ != ScriptChange::other && !expects_late_costs(task);
 }
 
 void Survey::run(std::span<const Task* const> tasks, std::size_t cores, Listener& listener) {
