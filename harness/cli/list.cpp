@@ -131,6 +131,8 @@ VERB("list", "List the benchmarks", [](App app) {
   app.add_option("--suite", *suite, "a suite of bench.toml, or any benchmark command (default: all suites)");
   common->add_kind(app);
   common->add_selection(app);
+  app.add_option("--timeout", common->limit,
+                 "kill a suite after this long, such as 3m (default: 60s, or as in bench.toml)");
   common->add_output(app);
   return [common, suite] { return list_verb(*common, *suite); };
 });

@@ -86,4 +86,5 @@ def test_swarmperf_may_be_installed_inside_the_checkout(project):
 def test_commands_that_exit_with_one_can_be_compared(project):
     refused = project.call("ab", "grep -c x /dev/null", "grep -c y /dev/null")
     assert refused.code == 5 and "|| true" in refused.out, refused.out + refused.err
-    assert project.call("ab", "grep -c x /dev/null || true", "grep -c y /dev/null || true", "--json", "--budget", "1s").json["results"][0]["verdict"] != "failed"
+    compared = project.call("ab", "grep -c x /dev/null || true", "grep -c y /dev/null || true", "--json", "--budget", "1s")
+    assert compared.json["results"][0]["verdict"] != "failed"
