@@ -265,15 +265,16 @@ class NatsLink : public Link, QuestionTracker::Transport {
       return;
     }
     const std::size_t dot = numbers.count > 1 ? suffix.find('.', suffix.find('.') + 1) : std::string_view::npos;
-    const bool is_accepted =
-        dot == std::string_view::npos ? is_reachable(agent) : has_name(suffix.substr(dot + 1), agent);
+    const bool is_accepted = dot == std::string_view::npos
+                                 ? is_reachable(agent)
+                                 : has_name(suffix.substr(dot + 1), agent) && !has_ended(agent);
     if (is_accepted) return deliver(agent, incoming, kind);
     if (!incoming.reply().empty()) server_->refuse(std::string(incoming.reply()), false);
   }
 
   // Handles a message that is addressed to one of the agent's names.
   void receive_by_name(Address agent, const Incoming& incoming) {
-    if (core_.lives(agent) || swarm::Coordinator::place_of(agent) >= named_agents_.size()) {
+    if (!has_ended(agent)) {
       notify_asker(agent, incoming.reply());
       return deliver(agent, incoming, Kind::question);
     }
@@ -348,6 +349,11 @@ class NatsLink : public Link, QuestionTracker::Transport {
     const std::size_t slot = swarm::Coordinator::place_of(agent);
     return slot < senders_.size() && (senders_[slot] == agent + 1 || named_agents_[slot] == agent + 1) &&
            core_.lives(agent);
+  }
+
+  // Its names are withdrawn a moment later.
+  bool has_ended(Address agent) const {
+    return swarm::Coordinator::place_of(agent) < named_agents_.size() && !core_.lives(agent);
   }
 
   bool has_name(std::string_view name, Address agent) {

@@ -142,10 +142,7 @@ void QuestionTracker::look(std::uint64_t now_ns) {
     const bool is_cleanup_due = ++looks_ % polls_until_rediscovery == 0;
     for (auto entry = asked_.begin(); entry != asked_.end();) {
       Asked& asked = entry->second;
-      if (std::exchange(asked.is_old, true) && asked.member.process != 0) {
-        asked.question.reset();
-        processes.insert(asked.member.process);
-      }
+      if (std::exchange(asked.is_old, true) && asked.member.process != 0) processes.insert(asked.member.process);
       const bool is_expired = asked.until_ns <= now_ns || (is_cleanup_due && !way_.is_waiting(entry->first.asker));
       entry = is_expired ? asked_.erase(entry) : std::next(entry);
     }

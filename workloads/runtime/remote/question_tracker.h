@@ -77,7 +77,7 @@ class QuestionTracker {
     std::size_t operator()(const Key& key) const { return key.ticket * 0x9e3779b97f4a7c15 ^ key.asker; }
   };
   struct Asked {
-    std::shared_ptr<Question> question;  // Kept for resending, until the question is sure to have arrived.
+    std::shared_ptr<Question> question;  // Kept for resending, because a busy process may refuse it late.
     Address to = nobody;
     RemoteAgent member;
     std::uint64_t until_ns = 0;

@@ -86,6 +86,16 @@ TEST_F(QuestionTrackerTest, ResendsUndeliveredQuestions) {
   EXPECT_THAT(log.take(), ElementsAre("a to anyone", "no answer to 1"));
 }
 
+TEST_F(QuestionTrackerTest, ResendsAQuestionWhoseRefusalComesLate) {
+  tracker.found(name, {1, 4});
+  tracker.found(name, {2, 5});
+  ask("a");
+  for (int i = 0; i < 3; ++i) run_poll();
+  log.take();
+  tracker.is_undelivered(name, asker, 1);
+  EXPECT_THAT(log.take(), ElementsAre("a to 2.5"));
+}
+
 TEST_F(QuestionTrackerTest, GivesUpAfterThreeMissedPolls) {
   tracker.found(name, {1, 4});
   ask("a");

@@ -145,19 +145,31 @@ TEST_F(RemoteAgents, ShareTheMessagesOfOneName) {
 TEST_F(RemoteAgents, LoseTheirNameWhenTheyEnd) {
   System here, there;
   const Remote remote = join(here), other = join(there);
-  const auto answer = [](Context& self, int messages) -> Agent {
-    for (int i = 0; i < messages; ++i) {
-      Message message = co_await self.receive();
-      self.reply(message, "done");
-    }
-  };
-  other.share("work", there.spawn(answer, 1000));
-  for (int i = 0; i < 5; ++i) {
-    other.share("work", there.spawn(answer, 5));
-    other.share("work", there.spawn([](Context&) -> Agent { co_return; }));
+  const auto ask_often = [&] {
     for (int question = 0; question < 50; ++question)
-      EXPECT_EQ(here.ask(remote.address_of("work"), "task", 10s), "done") << i << " " << question;
+      EXPECT_EQ(here.ask(remote.address_of("work"), "task", 10s), "task!");
+  };
+  // An agent may still get a question that it never reads, so nobody asks until it has ended.
+  const auto end = [&](Address agent) {
+    const Address waiter = there.spawn([agent](Context& self) -> Agent {
+      Message question = co_await self.receive();
+      const bool has_ended = co_await self.ended(agent, 10s);
+      self.reply(question, has_ended ? "ended" : "alive");
+    });
+    there.dismiss(agent);
+    EXPECT_EQ(there.ask(waiter, "", 20s), "ended");
+  };
+  Address owner = there.spawn(echo);
+  other.share("work", owner);
+  for (int i = 0; i < 5; ++i) {
+    ask_often();  // Now `here` knows the owner that's about to end.
+    const Address brief = there.spawn([](Context&) -> Agent { co_return; }), next = there.spawn(echo);
+    other.share("work", brief);
+    other.share("work", next);
+    end(brief);
+    end(std::exchange(owner, next));
   }
+  ask_often();
 }
 
 TEST_F(RemoteAgents, AreWatchedAndLinked) {
