@@ -80,7 +80,8 @@ class FullTrials {
     if (is_whole_program(suite.kind) || !concerns_files) return;
     if (language_of(suite.kind).is_linked && suite.prepare.empty()) return;
     const auto part = loaded_part_of(task);
-    if ((signs_[part] += impact.runs_change_earlier ? 1 : signs_of_shared_change) < signs_of_shared_change) return;
+    signs_[part] += impact.runs_change_earlier ? 1 : signs_of_shared_change;
+    if (signs_[part] < signs_of_shared_change) return;
     for (std::size_t i = 0; i < candidates_.size(); ++i) {
       if (loaded_part_of(*candidates_[i].task) != part || !plan_.drop(i)) continue;
       *candidates_[i].impact = impact;

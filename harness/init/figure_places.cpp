@@ -274,7 +274,8 @@ class PlaceFinder {
 
   // Returns the pattern of the heading under which the line is indented, or "".
   std::string enclosing_heading(std::size_t line) const {
-    for (std::size_t above = line; above-- > 0 && !runs_.lines[above + 1].starts_paragraph;) {
+    for (std::size_t above = line; above > 0 && !runs_.lines[above].starts_paragraph;) {
+      --above;
       if (runs_.lines[above].indentation >= runs_.lines[line].indentation) continue;
       const bool is_right_aligned =
           !by_line_[above].empty() ||

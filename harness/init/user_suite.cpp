@@ -354,7 +354,7 @@ std::string with_python_environment(const std::string& command, bool expects_fig
 std::string with_python_package(const std::string& command, const Search& search, Recipe& recipe) {
   const std::vector<std::string> files = project_files();
   const PythonSetup python_setup = candidate_python_setups(files).front();
-  const std::string with_path =
+  std::string with_path =
       command.contains("PYTHONPATH=") ? command : "env PYTHONPATH=" + python_setup.path + " " + command;
   if (!has_extensions(files)) return is_python_project(files) && python_setup.path == "src" ? with_path : command;
   search.say("compiling the Python package");

@@ -50,6 +50,7 @@ bool parallel_for_each(std::size_t pieces, std::size_t cores, const std::functio
   };
   {
     std::vector<std::jthread> threads;
+    threads.reserve(cores);
     for (std::size_t core = 0; core < cores; ++core) threads.emplace_back(work_on, core);
     std::unique_lock lock(mutex);
     while (true) {

@@ -23,7 +23,7 @@ void expect_callees_to_fit(const nlohmann::json& box) {
 }
 
 TEST(ExtraTimeGraph, DividesTheChangeOfTheRow) {
-  std::mt19937_64 random(124);
+  std::mt19937_64 random(124);  // NOLINT(bugprone-random-generator-seed): a test has to be repeatable
   const auto between = [&](double low, double high) { return std::uniform_real_distribution(low, high)(random); };
   for (int i = 0; i < 500; ++i) {
     Cause cause{.function = "lex", .share = between(0.5, 1)};

@@ -46,6 +46,7 @@ constexpr double missing_value = std::numeric_limits<double>::quiet_NaN();
 // Returns the absolute values, even if changes are detected relative to a reference implementation.
 std::vector<double> medians_of(const SeriesHistory& h) {
   std::vector<double> out;
+  out.reserve(h.points.size());
   for (const Point& p : h.points) out.push_back(stats::median(p.launches));
   return out;
 }
@@ -53,6 +54,7 @@ std::vector<double> medians_of(const SeriesHistory& h) {
 json line_of(const SeriesHistory& h, const TimeAxis& axis, const FixedPoint& encoder) {
   constexpr double coverage = 0.95;
   std::vector<std::size_t> positions;
+  positions.reserve(h.points.size());
   for (const Point& p : h.points) positions.push_back(axis.position(p.session).value_or(0));
   const auto [first, last] = std::minmax_element(positions.begin(), positions.end());
   const std::vector<double> medians = medians_of(h);
@@ -340,6 +342,7 @@ class BenchmarkCharts {
   // Lists the changed benchmarks first, then the rest by name. Stores the index of each one in `positions`.
   json list(std::map<std::string, std::size_t>& positions) {
     std::vector<std::pair<const std::string*, json*>> order;
+    order.reserve(benchmarks_.size());
     for (auto& [name, benchmark] : benchmarks_) order.emplace_back(&name, &benchmark);
     std::stable_sort(order.begin(), order.end(), [](const auto& a, const auto& b) {
       const auto rank = [](const json& benchmark) {

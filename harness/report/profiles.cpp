@@ -84,6 +84,7 @@ json profile_graph(const ProfileTable& calls, bool shows_change) {
   const double whole = shows_change ? total_s * double(calls.all.base_s.size()) : amount(calls.all);
   if (whole == 0) return nullptr;
   std::vector<FlameStack> stacks;
+  stacks.reserve(calls.rows.size());
   for (const ProfileRow& row : calls.rows) stacks.push_back({split_call_chain(row.function), amount(row) / whole});
   return flame_graph(stacks, std::abs(total_s), shows_change && total_s > 0 ? "+" : "");
 }

@@ -91,6 +91,7 @@ std::string plan_text(PairedResults& results, double estimate_s, const TimeForPa
 
 std::vector<std::vector<double>> batches_of(const PairedTask& task, std::size_t side) {
   std::vector<std::vector<double>> batches;
+  batches.reserve(task.pairs.size());
   for (const auto& pair : task.pairs) batches.push_back(primary_sample(pair[side]).values);
   return batches;
 }

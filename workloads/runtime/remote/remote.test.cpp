@@ -520,9 +520,8 @@ TEST(RemoteProblems, ShowNoPartOfAPassword) {
   const LocalServer server(LocalServer::Storage::none, {"--user", "ann", "--pass", "right"});
   const std::string host = server.url().substr(7);
   for (const char* sign : {"", ",", "@", "/", "?", "#", ":", " ", "://", ",,"}) {
-    const std::string secret = std::string("zq9") + sign + "zq9", login = "ann:" + secret + "@" + host;
-    for (const std::string& list :
-         {"nats://" + login, "tls://" + login, login, "nats://" + login + ", nats://" + login}) {
+    const std::string login = std::string("ann:zq9") + sign + "zq9@" + host, address = "nats://" + login;
+    for (const std::string& list : {address, "tls://" + login, login, (address + ", ").append(address)}) {
       const std::string error = connection_error({.server = list});
       EXPECT_THAT(error, testing::AllOf(HasSubstr(host), testing::Not(HasSubstr("zq9")))) << list;
     }
@@ -544,6 +543,7 @@ TEST(RemoteProblems, TrustsASelfSignedCertificateOnlyIfConfigured) {
       "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 "
       "-subj /CN=localhost -addext subjectAltName=DNS:localhost -keyout " +
       key + " -out " + certificate + " 2>/dev/null";
+  // NOLINTNEXTLINE(bugprone-command-processor): the command only has our own paths
   if (std::system(command.c_str()) != 0) GTEST_SKIP() << "the package openssl is missing";
   const LocalServer server(LocalServer::Storage::none, {"--tls", "--tlscert", certificate, "--tlskey", key});
   const std::string port = server.url().substr(server.url().rfind(':')), url = "tls://localhost" + port;

@@ -82,7 +82,7 @@ Recipe find(Search& search) {
     if (const std::string error = run_and_get_error({command}); error.empty()) {
       recipe.commands.push_back(command);
     } else {
-      recipe.left_out.push_back(command + " fails: " + error);
+      recipe.left_out.push_back(fmt::format("{} fails: {}", command, error));
     }
   }
   add_programs_here(search, recipe);

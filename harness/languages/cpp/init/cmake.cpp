@@ -63,6 +63,7 @@ Recipe recipe_from_cmake(Search& search) {
     return recipe;
   }
   std::vector<std::string> names;
+  names.reserve(recipe.suites.size());
   for (const FoundSuite& suite : recipe.suites) names.push_back(suite.name);
   const bool all_use_google_benchmark =
       std::all_of(recipe.suites.begin(), recipe.suites.end(),

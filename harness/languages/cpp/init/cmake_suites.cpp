@@ -236,6 +236,7 @@ void add_unpackaged(const CMakeProject& project, CMakeSuites& found) {
 // Builds every suite that compiles, and records the errors of the others.
 void build_once(const CMakeRequest& request, std::vector<FoundSuite>& suites, const std::vector<std::string>& paths) {
   std::vector<std::string> targets;
+  targets.reserve(suites.size());
   for (const FoundSuite& suite : suites) targets.push_back(suite.name);
   std::error_code ignored_error;
   for (const std::string& path : paths) fs::remove(path, ignored_error);  // an old file would hide a failure

@@ -148,7 +148,7 @@ class GradleSearch {
     const ShellResult result = run_build_command("(" + suite.build.front() + ") && " + suite.build.back());
     uses_installed_gradle_ = uses_installed_gradle_ || wrapper.empty();
     if (result.exit == 0) return "";
-    const std::string error = error_in(result.output);
+    std::string error = error_in(result.output);
     search_.say(failed_attempt_line(error));
     if (wrapper.empty() || result.output.find("org.gradle.wrapper.") == std::string::npos || !is_installed("gradle"))
       return error;

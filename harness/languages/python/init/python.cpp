@@ -190,9 +190,9 @@ Recipe first_working_setup(const std::vector<PythonSetup>& setups, const std::st
     std::vector<FoundSuite> left_out;
     if (!may_exclude) {
       command += path_arguments(paths);
-    } else if (!installed->second.empty() ||
-               (left_out = exclude_failing_files(files, command, paths, search)).empty()) {
-      continue;
+    } else {
+      if (installed->second.empty()) left_out = exclude_failing_files(files, command, paths, search);
+      if (left_out.empty()) continue;
     }
     Recipe recipe = {.commands = setup.commands, .suites = {{"pytest", command, installed->second, SuiteKind::pytest}}};
     std::ranges::move(list_without_slow_tests(recipe.suites, search), std::back_inserter(left_out));
@@ -238,7 +238,8 @@ Recipe find(Search& search) {
       while (is_own) {
         const std::vector<PythonSetup> larger = setups_with_missing_extras(files, tools, own_setups[0], tried.suites);
         if (larger.empty() || install_problems.contains(larger[0].commands)) break;
-        if (!(install_problems[larger[0].commands] = run_python_setup(larger[0], search.say)).empty()) {
+        install_problems[larger[0].commands] = run_python_setup(larger[0], search.say);
+        if (!install_problems[larger[0].commands].empty()) {
           run_python_setup(own_setups[0], search.say);  // The failed attempt may have emptied the environment.
           break;
         }
