@@ -109,10 +109,8 @@ def test_the_history_job_on_gitlab_installs_what_the_gate_does(theirs, gitlab):
 
 
 DOCKER = """#!/bin/sh
-# docker run --rm --volume FOLDER:/sources IMAGE COMMAND...
-folder=${4%%:*} command=${6#/sources}
-shift 6
-exec "$folder$command" "$@"
+# docker run --rm --volume FOLDER:/sources IMAGE sh -c SCRIPT
+exec sh -c "$(echo "$8" | sed "s|/sources/|'${4%%:*}'/|g")"
 """
 PACKAGE = """#!/bin/sh
 [ "$1" = program ] && cd "$(dirname "$0")/.." && mkdir -p build/tool/packages &&
@@ -125,7 +123,8 @@ def runner(project, tmp_path):
     """Simulates a CI machine for the job that `init` writes. The packages that the job would install are already there, and swarmperf's
     sources are replaced by a repository whose build packages the tool under test."""
     sources, programs = tmp_path / "sources", tmp_path / "programs"
-    files = {sources / "scripts/package": PACKAGE, sources / "swarmperf-1/bin/swarmperf": f'#!/bin/sh\nexec "{TOOL}" "$@"\n',
+    files = {sources / "ci/toolchain": "#!/bin/sh\n", sources / "scripts/package": PACKAGE,
+             sources / "swarmperf-1/bin/swarmperf": f'#!/bin/sh\nexec "{TOOL}" "$@"\n',
              programs / "docker": DOCKER, programs / "sudo": "#!/bin/sh\n", programs / "apt-get": "#!/bin/sh\n"}
     for path, text in files.items():
         path.parent.mkdir(parents=True, exist_ok=True)
