@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
-#include <ranges>
 #include <regex>
 #include <set>
 #include <sstream>
@@ -19,17 +18,26 @@ bool has_any_part(std::string_view text, std::initializer_list<std::string_view>
   return std::ranges::any_of(parts, [&](std::string_view part) { return text.find(part) != std::string_view::npos; });
 }
 
-// Whether each template literal that begins in this line surely ends there. A backtick may also stand in a string, a
-// comment or a regular expression.
+// Whether each template literal that begins in this line surely ends there. A slash may begin a comment or a regular
+// expression, so the backticks after it can't be told apart.
 bool has_only_whole_templates(std::string_view line) {
-  bool is_inside = true;
-  for (const auto range : line | std::views::split('`')) {
-    const std::string_view part(range);
-    is_inside = !is_inside;
-    if (part.find_first_of(is_inside ? "\\" : "'\"/") != part.npos) return false;
-    if (is_inside && std::ranges::count(part, '{') != std::ranges::count(part, '}')) return false;
+  std::string open;  // the quotes and the braces within templates that aren't closed yet
+  for (std::size_t at = 0; at < line.size(); ++at) {
+    const char c = line[at];
+    const bool is_in_text = !open.empty() && open.back() != '{';
+    if (!is_in_text) {
+      if (c == '/') return open.empty() && !line.substr(at).contains('`');
+      if (c == '`' || c == '"' || c == '\'' || (c == '{' && !open.empty())) open += c;
+      if (c == '}' && !open.empty()) open.pop_back();
+    } else if (c == '\\') {
+      ++at;
+    } else if (c == open.back()) {
+      open.pop_back();
+    } else if (open.back() == '`' && line.substr(at).starts_with("${")) {
+      open += line[++at];
+    }
   }
-  return !is_inside;
+  return open.empty();
 }
 
 std::string_view last_line_of(std::string_view code) { return code.substr(code.rfind('\n') + 1); }

@@ -40,7 +40,8 @@ TEST(HashComments, AreOnlyRemovedOutsideOfStrings) {
 }
 
 TEST(CommentLines, AreRemovedAfterATemplateThatEndsInItsLine) {
-  EXPECT_EQ(without_comment_lines("a(`b ${c}`);\n// d\n"), "a(`b ${c}`);\n");
+  for (const std::string code : {"a(`b ${c}`);\n", "a(\"'`\");\n", "a(`${b({c: `\"`})}\\\\`) / 2;\n"})
+    EXPECT_EQ(without_comment_lines(code + "// d\n"), code);
   for (const char* text : {"a(`b ${`\n// c\n`}`);\n", "a(`\\`\n// c\n`);\n", "a(/`/, `\n// c\n`);\n"})
     EXPECT_EQ(without_comment_lines(text), text);
 }
