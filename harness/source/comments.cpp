@@ -112,7 +112,8 @@ std::string without_comment_lines(const std::string& text) {
     const bool is_comment = is_block ? closing + 2 == at + line.size()
                                      : line.starts_with("//") && line.find("*/") == std::string_view::npos;
     // Such comments select a test environment or a JSX compiler, or let bundlers drop a call ("__PURE__").
-    if (!is_comment || has_any_part(line, {"-environment", "@jsx", "__"})) {
+    if (is_comment && has_any_part(line, {"-environment", "@jsx", "@__", "#__"})) code.append(line).append("\n");
+    if (!is_comment) {
       const std::size_t block = line.rfind("/*");
       const bool is_unclosed = block != std::string_view::npos && line.find("*/", block + 2) == std::string_view::npos;
       if (is_unclosed || (line.contains('`') && !has_only_whole_templates(line)) || line.ends_with('\\'))

@@ -10,7 +10,7 @@ TEST(CommentLines, AreRemoved) {
   EXPECT_EQ(without_comment_lines("// Adds `a`.\n\n/**\n * And b.\n */\r\nlet c = a\n  // as a number\n  + b;"),
             "let c = a\n+ b;\n");
   EXPECT_EQ(without_comment_lines("/* a */ run();\nstop(); // b\n"), "/* a */ run();\nstop(); // b\n");
-  EXPECT_EQ(without_comment_lines("// a\n"), "");
+  EXPECT_EQ(without_comment_lines("// a\n/** `{__proto__: null}` */\n// b\n"), "");
 }
 
 TEST(CommentLines, AreKeptIfTheyMayBeData) {
