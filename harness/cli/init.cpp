@@ -192,7 +192,7 @@ void keep_name(FoundSuite& suite, const std::string& typed) {
 }
 
 std::vector<std::string> used_commands(const Options& options) {
-  const Config config = earlier_config();
+  const Config config = read_config(".", WithoutSuites::accepted).value_or(Config());
   std::vector<std::string> commands = options.build.empty() ? config.build.commands : options.build;
   for (const SuiteSpec& suite : config.suites) commands.push_back(fmt::to_string(fmt::join(suite.command, " ")));
   if (!options.suite.empty()) commands.push_back(options.suite);
