@@ -454,6 +454,7 @@ def test_report_writes_markdown_and_an_index(project, stranger, tmp_path):
     assert (tmp_path / "a.md").read_text().startswith("# ")
     page, uplot = (tmp_path / "site/a.html").read_text(), ROOT / "node_modules/uplot"
     assert all((uplot / name).read_text() in page for name in ("LICENSE", "dist/uPlot.min.css")) and '"uplot"' in page, "it works offline"
+    assert "<script src" not in page and 'from"uplot"' not in page, "the library is bundled"
     project.environment["SWARMPERF_PYTHON"] = "/nonexistent"
     (python,) = (row for row in project.call("doctor", "--json").json["results"] if row["subject"] == "figures")
     assert python["fine"] and "python3: matplotlib" in python["text"], "doctor looks where report does"

@@ -41,6 +41,16 @@ def test_equal_python_code_only_runs_briefly(theirs, speed, edited, is_unchanged
     assert not is_unchanged or "trials" not in steps
 
 
+def test_a_docstring_that_may_be_used_late_gets_a_full_trial(theirs):
+    pytest.importorskip("pytest_benchmark")
+    command = json.dumps(f"{sys.executable} -m pytest -p no:xdist test_speed.py")
+    add(theirs, {"shop.py": SHOP, "rule.py": '"""1"""\n', "late.py": "import rule\nsize = len(rule.__doc__)\n", "test_speed.py": SPEED,
+                 "bench.toml": f'schema = 1\n[[suite]]\nname = "py"\nkind = "pytest"\ncommand = {command}\n'})
+    add(theirs, {"rule.py": '"""1234"""\n'})
+    is_unchanged, steps = gate_of_last_commit(theirs)
+    assert "trials" in steps or not is_unchanged
+
+
 def test_a_comment_in_typescript_is_not_measured(theirs):
     modules = installed_tool("vitest") / "node_modules"
     source = "export function digest(n: number): string {\n  return `${n}`;\n}\n"
@@ -82,3 +92,9 @@ def test_a_red_gate_does_not_settle_a_scripts_noisy_figure(theirs, tmp_path):
     result = theirs.call("gate", "--base", "HEAD~1", "--no-cause")
     assert result.code == 1 and "the session stopped at the first slowdown" in result.out, result.out + result.err
     assert len(runs.read_text()) <= 30
+
+
+def test_no_job_is_written_from_broken_settings(theirs):
+    add(theirs, {"bench.toml": "schema = 1\n[build\n"})
+    result = theirs.call("init", "--only-ci", *RELEASED)
+    assert result.code == 2 and "bench.toml" in result.err and not (theirs.folder / ".github").exists(), result.out + result.err

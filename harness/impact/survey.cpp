@@ -48,6 +48,15 @@ ScriptChange script_change_of(const std::string& path, const Footprints& base, c
                                                                                            : ScriptChange::other;
 }
 
+// A brief run misses a docstring that's only used late. PLY takes its grammars from docstrings.
+bool may_use_docstrings(const Footprints& version) {
+  return std::ranges::any_of(version.manifest(), [&](const auto& file) {
+    if (!file.second.is_tracked || !file.first.ends_with(".py")) return false;
+    const std::string text = whole_file(version.folders().root + "/" + file.first).value_or("");
+    return text.contains("__doc__") || text.contains("getdoc") || text.contains("yacc") || text.contains("ply.lex");
+  });
+}
+
 // A project that sets long_run expects costs to come late, so it may open files late, too.
 bool expects_late_costs(const Task& task) {
   return task.base_arm->suite.has_explicit_long_run || task.head_arm->suite.has_explicit_long_run;
@@ -61,6 +70,7 @@ Survey::Survey(Footprints& base, Footprints& head, std::span<const Task> tasks)
     if (script_change_ != ScriptChange::other)
       script_change_ = std::max(script_change_, script_change_of(path, base, head));
   }
+  if (script_change_ == ScriptChange::docstrings && may_use_docstrings(head)) script_change_ = ScriptChange::other;
   std::set<std::string> programs;
   for (const Task& task : tasks) programs.insert(program_in(head, task.head_arm->suite));
   std::vector<std::string> built;
