@@ -15,7 +15,11 @@
 #define KERNEL_UNROLL _Pragma("GCC unroll 64")
 #define KERNEL_NO_UNROLL _Pragma("GCC unroll 1")
 #define KERNEL_UNROLL_TWICE _Pragma("GCC unroll 2")
+#if __GNUC__ >= 14
+#define KERNEL_NO_VECTORS _Pragma("GCC novector")
+#else
 #define KERNEL_NO_VECTORS
+#endif
 #endif
 #define KERNEL_INLINE inline __attribute__((always_inline))
 #define KERNEL_INLINE_LAMBDA __attribute__((always_inline))
@@ -153,12 +157,24 @@ KERNEL_INLINE vec<float> load_some(const float* from, size count, float filler =
 KERNEL_INLINE void store_some(float* to, vec<float> x, size count) {
 #if defined(__AVX512F__)
   _mm512_mask_storeu_ps(to, __mmask16((1u << count) - 1), x);
-#elif defined(__AVX2__)
-  _mm256_maskstore_ps(to, first_lanes(count), x);
 #else
-  float padded[lanes<float>];
-  store(padded, x);
-  for (size i = 0; i < count; ++i) to[i] = padded[i];
+  // AVX2's masked store takes AMD's processors several times as long as these three.
+#ifdef __AVX2__
+  __m128 rest = _mm256_castps256_ps128(x);
+  if (count & 4) {
+    _mm_storeu_ps(to, rest);
+    rest = _mm256_extractf128_ps(x, 1);
+    to += 4;
+  }
+#else
+  __m128 rest = x;
+#endif
+  if (count & 2) {
+    __builtin_memcpy(to, &rest, 2 * sizeof(float));
+    rest = _mm_movehl_ps(rest, rest);
+    to += 2;
+  }
+  if (count & 1) *to = _mm_cvtss_f32(rest);
 #endif
 }
 // A number that a loop needs in every round, in all lanes. An engine that compiles WebAssembly as it is written would

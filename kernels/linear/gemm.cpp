@@ -56,9 +56,14 @@ std::size_t gemm_workspace_floats(const Gemm& g) {
   const std::size_t depth = std::min(g.k, GemmBlock::depth);
   const std::size_t rows = std::min(g.m, GemmBlock::rows) + GemmBlock::padding;
   const std::size_t columns = std::min(g.n, GemmBlock::columns) + GemmBlock::padding;
-  // What reads B in place packs one panel, and keeps sums beside it where B is transposed.
-  const std::size_t panel = std::min(g.k, GemmBlock::panel_depth), sums = std::min(g.n, GemmBlock::rows);
-  return std::max((depth + GemmBlock::padding) * rows + depth * columns, (panel + sums) * GemmBlock::padding);
+  const std::size_t blocked = (depth + GemmBlock::padding) * rows + depth * columns;
+  const std::size_t panel_depth = std::min(g.k, GemmBlock::panel_depth), panel = panel_depth * GemmBlock::padding;
+  // A sweep may exchange the rows and the columns.
+  const std::size_t side = std::min(std::max(g.m, g.n), GemmSweep::block) + GemmBlock::padding;
+  const std::size_t swept_b = std::min(panel_depth * side, GemmSweep::block + GemmSweep::depth * GemmBlock::padding);
+  const std::size_t swept_a = GemmSweep::rows * (std::min(g.k, GemmSweep::depth) + GemmBlock::padding);
+  const std::size_t turned = std::min(side * GemmBlock::padding, GemmSweep::turned) + GemmBlock::padding;
+  return std::max({blocked, panel, swept_b + swept_a + turned});
 }
 
 std::size_t gemm_packed_floats(std::size_t k, std::size_t n) { return k * round_up(n, GemmBlock::padding); }

@@ -5,11 +5,12 @@
 // Any sizes, 0 and 1 included, and any alignment. NaN and infinity in A and B come through as in the sum of products;
 // with beta = 0 what C held does not matter, NaN included. With k = 0, C = beta * C. Sums are reordered: an element is
 // off by at most about k roundings of its partial sums. The order, and with it the last bits, depends on the
-// instruction set, the sizes, transposes and packing, whether beta is 0, and whether a stride is a multiple of 1024;
+// instruction set, the sizes, transposes and packing, whether beta is 0, and whether a stride is a multiple of 128;
 // for a team not on how many threads it has.
 //
 // Algorithm: Goto and van de Geijn, "Anatomy of High-Performance Matrix Multiplication" (2008), without the copy of A:
-// a broadcast reads A in place as fast as from a panel, unless its rows are a multiple of 4 KiB apart.
+// a broadcast reads A in place as fast as from a panel, unless its rows are a multiple of 4 KiB apart. gemm.simd.cpp
+// has the ways for narrow and shallow shapes.
 #pragma once
 
 #include <cstddef>
@@ -90,6 +91,13 @@ struct GemmBlock {
 #endif
   static constexpr std::size_t panel_depth = 4096;  // of a packed panel of a B that is read in place otherwise
   static constexpr std::size_t padding = 64;  // no tile is higher or wider, no row of a packed A is longer by more
+};
+
+// The limits of a product with few rows, few columns or a small depth.
+struct GemmSweep {
+  static constexpr std::size_t block = 49152;  // the floats of a block of B, which stays in the second-level cache
+  static constexpr std::size_t rows = 96, depth = 256;  // of a copy of A
+  static constexpr std::size_t turned = 16384;          // the floats of a piece of C that's computed transposed
 };
 
 // c = a * b for square row-major matrices, as a plain loop: what impl=naive measures.

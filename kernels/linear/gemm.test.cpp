@@ -139,6 +139,47 @@ TEST(Gemm, TransposesFactorsAndPackedMatricesAgreeWithEigen) {
   ASSERT_TRUE(force(name(best())));
 }
 
+// Each dimension is as likely to have one digit as three, so that all ways and their edges come up.
+TEST(Gemm, RandomShapesAgreeWithEigenAndKeepToTheirMemory) {
+  std::mt19937 random(5);
+  const auto draw_side = [&] { return std::size_t(std::exp(std::uniform_real_distribution(0.0, 8.7)(random))); };
+  const auto as = [](const std::vector<float>& v, std::size_t rows, std::size_t columns, std::size_t stride,
+                     bool turns) {
+    const Matrix stored = Strided(v.data(), Eigen::Index(turns ? columns : rows), Eigen::Index(turns ? rows : columns),
+                                  Eigen::OuterStride<>(Eigen::Index(stride)));
+    return turns ? Matrix(stored.transpose()) : stored;
+  };
+  for (int shapes = 0; shapes < 400;) {
+    const std::size_t m = draw_side(), n = draw_side(), k = draw_side();
+    if (m * n * k > 1'000'000 || m * n + m * k + n * k > 150'000) continue;
+    ++shapes;
+    const bool ta = random() % 2, tb = random() % 2;
+    const auto draw_stride = [&](std::size_t width) {
+      return width > 100 && random() % 8 == 0 ? (width + 1023) / 1024 * 1024 : width + random() % 2 * 3;
+    };
+    const std::size_t a_stride = draw_stride(ta ? m : k), b_stride = draw_stride(tb ? k : n), c_stride = draw_stride(n);
+    const float beta = std::array{0.0f, 1.0f, -0.5f}[random() % 3];
+    const auto a = random_floats(((ta ? k : m) - 1) * a_stride + (ta ? m : k), 1);
+    const auto b = random_floats(((tb ? n : k) - 1) * b_stride + (tb ? k : n), 2);
+    const auto before = random_floats(m * c_stride, 3);
+    Matrix want = as(before, m, c_stride, c_stride, false);
+    auto product = want.leftCols(Eigen::Index(n));
+    product = 1.5f * as(a, m, k, a_stride, ta) * as(b, k, n, b_stride, tb) + beta * Matrix(product);
+    for_each_isa([&](Isa isa) {
+      SCOPED_TRACE(::testing::Message() << m << "x" << n << "x" << k << " transposes " << ta << tb << " beta " << beta);
+      std::vector<float> c = before;
+      const Gemm g = {m, n, k, a.data(), a_stride, b.data(), b_stride, c.data(), c_stride, 1.5f, beta, ta, tb};
+      constexpr std::size_t margin = 4096;
+      std::vector<float> workspace(gemm_workspace_floats(g) + margin, 43.0f);
+      gemm_in[isa](g, workspace.data());
+      ASSERT_EQ(std::count(workspace.end() - margin, workspace.end(), 43.0f), margin) << "workspace overrun";
+      const Matrix error = (as(c, m, c_stride, c_stride, false) - want).cwiseAbs();
+      ASSERT_TRUE((error.leftCols(Eigen::Index(n)).array() <= 4e-7f * float(k + 2)).all());
+      ASSERT_TRUE((error.rightCols(Eigen::Index(c_stride - n)).array() == 0).all()) << "wrote between the rows";
+    });
+  }
+}
+
 TEST(Gemm, ATeamAgreesWithOneThread) {
   Team team(3);
   for (const std::size_t n : Sizes{1, 63, 65, 600, 1000}) {

@@ -9,6 +9,7 @@ namespace {
 // How a tile reads B.
 enum class Read {
   near,    // from the first-level cache
+  beside,  // in place from a large matrix: each row is asked for further to the right, where a later tile reads it
   far,     // from farther away: its rows are asked for ahead of time
   asking,  // as far, and what the next column of tiles reads is asked for, too
   ahead,   // from the second-level cache, while another stretch of memory is asked for, which is read later
@@ -30,6 +31,13 @@ struct Operands {
   // each row of C, for `next_rows` rows of `wide`.
   const float* next = nullptr;
   size next_row = 0, next_rows = 0;
+  size a_depth = 1;  // the floats between the columns of A, which only differ from 1 if `reads_transposed_a`
+};
+
+// Several tiles of one shape, and the floats from one to the next in each matrix. One call computes them all, because a
+// shallow tile takes less time than a call.
+struct TileRun {
+  size count = 1, a_step = 0, b_step = 0, c_step = 0;
 };
 
 }  // namespace

@@ -4,34 +4,21 @@
 
 #include "kernels/linear/gemm.h"
 #include "kernels/linear/gemm_tile.h"
+#include "kernels/linear/transpose.h"
 
 namespace kernels::KERNEL_ISA {
 namespace {
 
-constexpr size smaller(size a, size b) { return a < b ? a : b; }
+// Rows a multiple of this many floats apart share so few sets of the first-level cache that a tile's rows evict each
+// other: then a block of A is copied.
+constexpr size aliasing_stride = 1024;
 
-// to = the transpose of `from`, m x n, a square of whole vectors at a time, along the rows of `from`, which so come
-// ahead of need. Strides are floats between rows.
-KERNEL_NOINLINE void transpose(const float* from, size from_stride, size m, size n, float* to, size to_stride) {
-  constexpr size side = lanes<float>;
-  for (size i = 0; i < m; i += side) {
-    const size down = smaller(side, m - i);
-    for (size j = 0; j < n; j += side) {
-      const size across = smaller(side, n - j);
-      const float* at = from + i * from_stride + j;
-      float* out = to + j * to_stride + i;
-      if (across < side || down < side) {
-        for (size y = 0; y < down; ++y) {
-          for (size x = 0; x < across; ++x) out[x * to_stride + y] = at[y * from_stride + x];
-        }
-        continue;
-      }
-      vec<float> square[side];
-      KERNEL_UNROLL for (size y = 0; y < side; ++y) square[y] = load(at + y * from_stride);
-      transpose(square);
-      KERNEL_UNROLL for (size y = 0; y < side; ++y) store(out + y * to_stride, square[y]);
-    }
-  }
+constexpr size round_up(size x, size step) { return (x + step - 1) / step * step; }
+// The size of equal blocks, multiples of `step`, that cover `total` with at most `limit` each.
+constexpr size even_block(size total, size limit, size step) {
+  if (total <= limit) return round_up(total, step);  // Small products can't afford the divisions.
+  const size blocks = (total + limit - 1) / limit;
+  return round_up((total + blocks - 1) / blocks, step);
 }
 
 // Copies a panel of op(B), `width` columns from row p on, the rest of its last vector zero.
@@ -53,6 +40,15 @@ KERNEL_NOINLINE void pack_panel(const Gemm& g, size p, size j, size depth, size 
   for (size d = 0; d < depth; ++d, panel += wide, from += g.b_stride) {
     for (size x = 0; x < whole; x += lanes<float>) store(panel + x, load(from + x));
     if (whole < width) store(panel + whole, load_some(from + whole, width - whole));
+  }
+}
+
+// Copies `n` columns into panels that follow each other. A few whole rows at a time keep the reads in order.
+void pack_panels(const Gemm& g, size p, size j, size depth, size n, float* panels) {
+  const size rows = g.transpose_b || n <= wide ? depth : 16;
+  for (size d = 0; d < depth; d += rows) {
+    for (size x = 0; x < n; x += wide)
+      pack_panel(g, p + d, j + x, smaller(rows, depth - d), smaller(wide, n - x), panels + x * depth + d * wide);
   }
 }
 

@@ -38,17 +38,19 @@ constexpr bool is_few(size rows) { return few_rows > 0 && rows > shape.rows && r
 // one multiplication in 64. Under V8 neither gained anything, and both made the modules larger.
 #ifdef __EMSCRIPTEN__
 constexpr bool first_tile_copies = false, tells_one_apart = false;
+constexpr bool reads_transposed_a = false;  // V8's tiles are written for rows that lie in order.
 #else
 constexpr bool first_tile_copies = true, tells_one_apart = true;
+constexpr bool reads_transposed_a = true;
 #endif
 
 template <size rows, size vectors>
-KERNEL_INLINE void put(const Operands& o, const vec<float> (&total)[rows][vectors], size width) {
+KERNEL_INLINE void put(const Operands& o, float* c, const vec<float> (&total)[rows][vectors], size width) {
   constexpr size step = lanes<float>;
   const size last = width - (vectors - 1) * step, c_row = o.c_row;
   const vec<float> alpha(o.alpha);
   // What to do is asked once for a tile, not once for a vector of it.
-  const auto each = [&, c = o.c](auto value) KERNEL_INLINE_LAMBDA {
+  const auto each = [&](auto value) KERNEL_INLINE_LAMBDA {
     if (last == step) {
       float* row = c;
       KERNEL_UNROLL for (size i = 0; i < rows; ++i, row += c_row) {
@@ -84,6 +86,8 @@ KERNEL_INLINE void put(const Operands& o, const vec<float> (&total)[rows][vector
   }
 }
 
+constexpr bool has_runs(Read read) { return read == Read::near || read == Read::beside; }
+
 // Where in A, B and the panel a tile is.
 struct Place {
   const float* a;
@@ -94,15 +98,17 @@ struct Place {
 // total += A * B over `depth`.
 template <Read read, size rows, size vectors>
 KERNEL_INLINE void walk(Place& at, const Operands& o, size depth, vec<float> (&total)[rows][vectors]) {
-  constexpr size step = lanes<float>, ahead = read == Read::copying ? 8 : 12;
+  constexpr size step = lanes<float>, ahead = read == Read::copying ? 8 : 12, beside = wide + 32;
   const float* a = at.a;
   const float* b = at.b;
   float* panel = at.panel;
-  const size a_row = o.a_row, b_depth = o.b_depth;
-  KERNEL_UNROLL_TWICE for (size p = 0; p < depth; ++p, ++a, b += b_depth) {
+  const size a_row = o.a_row, b_depth = o.b_depth, a_depth = reads_transposed_a && has_runs(read) ? o.a_depth : 1;
+  KERNEL_UNROLL_TWICE for (size p = 0; p < depth; ++p, a += a_depth, b += b_depth) {
     vec<float> right[vectors];
     if constexpr (read == Read::ahead) {
       KERNEL_PREFETCH_FAR(o.next + p * o.next_row);
+    } else if constexpr (read == Read::beside) {
+      KERNEL_UNROLL for (size j = 0; j < vectors * step; j += 16) KERNEL_PREFETCH(b + beside + j);
     } else if constexpr (read != Read::near) {
       KERNEL_UNROLL for (size j = 0; j < vectors; ++j) KERNEL_PREFETCH(b + ahead * b_depth + j * step);
     }
@@ -123,7 +129,7 @@ KERNEL_INLINE void walk(Place& at, const Operands& o, size depth, vec<float> (&t
 // once, those lines would keep the ones of A and B waiting, and earlier B would push C out of the first-level cache.
 template <Read read, size rows, size vectors>
 KERNEL_INLINE void walk_and_ask(Place at, const Operands& o, size depth, vec<float> (&total)[rows][vectors]) {
-  if constexpr (read == Read::near || read == Read::ahead || !KERNEL_PREFETCHES) {
+  if constexpr (has_runs(read) || read == Read::ahead || !KERNEL_PREFETCHES) {
     walk<read>(at, o, depth, total);
   } else {
     const size share = depth / (4 * rows);
@@ -148,16 +154,21 @@ KERNEL_INLINE void walk_and_ask(Place at, const Operands& o, size depth, vec<flo
 // way of reading has a function of its own: in one for all, what the others keep at hand takes registers from the short
 // ones.
 template <Read read, size rows, size vectors>
-void tile(const Operands& o, size depth, size width) {
-  vec<float> total[rows][vectors];
-  KERNEL_UNROLL for (size i = 0; i < rows; ++i) {
-    KERNEL_UNROLL for (size j = 0; j < vectors; ++j) total[i][j] = vec<float>(0.0f);
+void tile(const Operands& o, size depth, size width, [[maybe_unused]] const TileRun& run) {
+  const float *a = o.a, *b = o.b;
+  float* c = o.c;
+  for (size left = has_runs(read) ? run.count : 1; left > 0;
+       --left, a += run.a_step, b += run.b_step, c += run.c_step) {
+    vec<float> total[rows][vectors];
+    KERNEL_UNROLL for (size i = 0; i < rows; ++i) {
+      KERNEL_UNROLL for (size j = 0; j < vectors; ++j) total[i][j] = vec<float>(0.0f);
+    }
+    walk_and_ask<read>({a, b, o.panel}, o, depth, total);
+    put(o, c, total, width);
   }
-  walk_and_ask<read>({o.a, o.b, o.panel}, o, depth, total);
-  put(o, total, width);
 }
 
-using Tile = void (*)(const Operands&, size, size);
+using Tile = void (*)(const Operands&, size, size, const TileRun&);
 template <Read read, size vectors, size... rows>
 struct Tiles {
   static constexpr Tile of_rows[] = {tile<read, rows, vectors>...};
@@ -194,8 +205,11 @@ Tile tile_of([[maybe_unused]] Read read, size rows, [[maybe_unused]] size depth,
   if constexpr (KERNEL_PREFETCHES && vectors == shape.vectors) {
     if (read == Read::asking) return TilesUpTo<Read::asking, vectors, most>::of_rows[rows - 1];
   }
+  if constexpr (KERNEL_PREFETCHES && vectors == shape.vectors) {
+    if (read == Read::beside) return TilesUpTo<Read::beside, vectors, most>::of_rows[rows - 1];
+  }
   if constexpr (KERNEL_PREFETCHES) {
-    if (read != Read::near) return TilesUpTo<Read::far, vectors, most>::of_rows[rows - 1];
+    if (!has_runs(read)) return TilesUpTo<Read::far, vectors, most>::of_rows[rows - 1];
   }
   return TilesUpTo<Read::near, vectors, most>::of_rows[rows - 1];
 }
@@ -220,11 +234,12 @@ void column(Operands& o, size m, size depth, size width) {
   if (vectors == shape.vectors && width == wide && depth > 0) m = tall_tiles<wide>(o, m, depth);
 #endif
   const size tiles = (m + height - 1) / height, fewest = tiles == 0 ? 0 : m / tiles, higher = m - tiles * fewest;
-  for (size t = 0; t < tiles; ++t) {
+  for (size t = 0, count = 1; t < tiles; t += count) {
     const size rows = fewest + (t < higher);
-    tile_of<vectors>(o.read, rows, depth, width)(o, depth, width);
-    o.a += rows * o.a_row;
-    o.c += rows * o.c_row;
+    count = shape.whole || !has_runs(o.read) ? 1 : (t < higher ? higher : tiles) - t;
+    tile_of<vectors>(o.read, rows, depth, width)(o, depth, width, {count, rows * o.a_row, 0, rows * o.c_row});
+    o.a += count * rows * o.a_row;
+    o.c += count * rows * o.c_row;
     if (KERNEL_PREFETCHES && o.read == Read::asking) o.next += rows * o.next_rows * o.next_row;
     if (few_rows > 0 && o.read == Read::ahead) {
       o.next += depth * o.next_row;

@@ -33,7 +33,7 @@ KERNEL_INLINE void store_sums(const Operands& o, float* c, const vec<float> (&to
 
 // As tile() of gemm_tile.h, full width, depth at least 1, B read as it lies.
 template <size rows, size vectors>
-void whole_tile(const Operands& o, size depth, size) {
+void whole_tile(const Operands& o, size depth, size, const TileRun&) {
   constexpr size step = lanes<float>;
   vec<float> total[rows][vectors];
   KERNEL_UNROLL for (size i = 0; i < rows; ++i) {

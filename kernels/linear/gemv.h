@@ -10,7 +10,7 @@
 //
 // Every element of A is read once, so that beyond the caches the speed is that of memory. Along rows, eight rows share
 // each load of x; across them, a strip of columns stays in registers from the first row to the last, or, where A
-// exceeds a mebibyte, eight rows at a time are added to y, for which alpha multiplies x and not the sum.
+// is wide and exceeds 32 KiB, eight rows at a time are added to y, for which alpha multiplies x and not the sum.
 #pragma once
 
 #include <cstddef>

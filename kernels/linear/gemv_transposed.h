@@ -8,8 +8,9 @@
 namespace kernels::KERNEL_ISA {
 namespace {
 
-// From this many floats on, what exceeds a part of the second-level cache.
-constexpr size by_rows_from = 262144;
+// A matrix of more floats than this exceeds the first-level cache. Strips would then read the cache lines at their
+// edges twice. Only a matrix as narrow as two strips is still quicker in them.
+constexpr size by_rows_from = 8192;
 
 // y[j..) of A^T x: `vectors` vectors of columns, the last with `last` of its lanes.
 template <size vectors>
@@ -72,7 +73,7 @@ void add_rows(const float* a, size a_stride, const float* x, float alpha, float*
 
 // y = alpha * A^T x + beta * y; the part of y that is added to stays in the first-level cache.
 void by_rows(const Gemv& g) {
-  constexpr size together = 8, part = 2048;
+  constexpr size together = 8, part = 4096;
   for (size j = 0; j < g.n; j += part) {
     const size width = g.n - j < part ? g.n - j : part;
     float* y = g.y + j;
@@ -88,7 +89,7 @@ void by_rows(const Gemv& g) {
 // y = alpha * A^T x + beta * y.
 void transposed(const Gemv& g) {
   constexpr size strip = 8, step = lanes<float>;
-  if (g.m * g.n > by_rows_from) return by_rows(g);
+  if (g.m * g.n > by_rows_from && g.n > 2 * strip * step) return by_rows(g);
   size j = 0;
   for (; j + strip * step <= g.n; j += strip * step) across<strip>(g, j, step);
   rest_across<strip>(g, j);
