@@ -16,6 +16,10 @@ LINK = "--no-entry -sEXPORTED_FUNCTIONS=_area"
 CMAKE = "cmake_minimum_required(VERSION 3.20)\nproject(demo C)\n"
 CMAKE += f"if(EMSCRIPTEN)\nadd_executable(demo demo.c)\ntarget_link_options(demo PRIVATE {LINK})\nendif()\n"
 BUILDS = {"cmake": {"CMakeLists.txt": CMAKE},
+          "cmake with a relative path": {"CMakeLists.txt": CMAKE.replace("PRIVATE", "PRIVATE --pre-js=../first.js"), "first.js": "\n"},
+          "nested cmake": {"js/CMakeLists.txt": "cmake_minimum_required(VERSION 3.20)\nproject(demo C)\n"
+                                   "set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_SOURCE_DIR}/binaries)\n"
+                                   f"add_executable(demo ../demo.c)\ntarget_link_options(demo PRIVATE {LINK})\n"},
           "make": {"Makefile": f"all:\n\ttrue\nweb: demo.c\n\temcc -O1 {LINK} demo.c -o demo.js\n"},
           "script": {"web/build-wasm.sh": f"mkdir -p build && emcc -O1 {LINK} demo.c -o build/demo.js\n"},
           "script in its folder": {"web/build.sh": f"emcc -O1 {LINK} -sSINGLE_FILE ../demo.c -o demo.js\n", "Makefile": "web:\n\temcc absent.c\n"},
@@ -115,6 +119,14 @@ def test_init_gates_the_size_of_a_module(theirs, build):
     add(theirs, {"demo.c": "#include <stdio.h>\n" + AREA.replace("return", 'printf("%f", width); return')})
     gate = theirs.call("gate", "--base", "HEAD~1")
     assert gate.code == 1 and ("demo.js/size" if "folder" in build else "demo.wasm/size") in gate.out, gate.out + gate.err + config_of(theirs.folder)
+
+
+@pytest.mark.parametrize("name", [pytest.param("bench_demo", marks=needs_emscripten)])
+def test_init_says_that_a_plain_program_is_not_timed_under_node(theirs, name):
+    theirs.environment["NODE_PATH"] = "/usr/share/nodejs"
+    add(theirs, {"CMakeLists.txt": CMAKE.replace("(demo demo.c", f"({name} demo.c").replace("(demo PRIVATE", f"({name} PRIVATE"), "demo.c": AREA})
+    result = theirs.call("init", "--no-ci")
+    assert result.code == 0 and f"left out: the times of {name} under Node" in result.out + result.err, result.out + result.err
 
 
 OUTSIDE = "emcc demo.c && touch ../changed"

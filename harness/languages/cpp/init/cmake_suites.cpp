@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cctype>
 #include <filesystem>
 #include <iterator>
 #include <optional>
@@ -17,6 +18,7 @@
 #include "harness/discovery/trial_build.h"
 #include "harness/languages/cpp/init/cmake_options.h"
 #include "harness/process/starting/shell.h"
+#include "harness/support/lower_case.h"
 #include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"
 
@@ -61,11 +63,14 @@ bool mentions(const fs::path& root, const std::regex& words) {
 bool mentions_benchmarks(const fs::path& root) { return mentions(root, std::regex("benchmark", std::regex::icase)); }
 
 // Returns whether a source has a Catch2 benchmark. Catch2's macro takes a string literal, whereas Google Benchmark's
-// takes a function. Projects may wrap the macro in one of their own.
-bool has_catch2_benchmark(const std::string& source) {
+// takes a function. Projects may wrap the macro in one of their own, but such a macro may also be a timer of their own.
+bool has_catch2_benchmark(const std::string& source, const CMakeExecutable& program) {
   if (source.find("catch2/benchmark/catch_benchmark") != std::string::npos) return true;
+  const bool names_catch2 = lower_case(source + program.link_options).contains("catch");
   for (const std::string_view macro : {"BENCHMARK(", "BENCHMARK_ADVANCED("}) {
     for (std::size_t at = source.find(macro); at != std::string::npos; at = source.find(macro, at + 1)) {
+      const bool is_own_macro = at > 0 && !std::isspace(static_cast<unsigned char>(source[at - 1]));
+      if (is_own_macro && !names_catch2) continue;
       const std::size_t first = source.find_first_not_of(" \n", at + macro.size());
       if (first != std::string::npos && source[first] == '"') return true;
     }
@@ -79,7 +84,7 @@ std::optional<SuiteKind> framework_in(const CMakeExecutable& program) {
   for (const std::string& source : program.sources) {
     const std::string text = whole_file(source).value_or("");
     if (text.find("nanobench.h") != std::string::npos) return SuiteKind::nanobench;
-    if (has_catch2_benchmark(text)) return SuiteKind::catch2;
+    if (has_catch2_benchmark(text, program)) return SuiteKind::catch2;
   }
   return std::nullopt;
 }

@@ -17,6 +17,7 @@
 #include <utility>
 
 #include "harness/config/module_sizes.h"
+#include "harness/discovery/benchmark_programs.h"
 #include "harness/discovery/build_folder.h"
 #include "harness/discovery/ecosystem.h"
 #include "harness/discovery/project_copy.h"
@@ -75,10 +76,9 @@ std::string make_target(const std::string& makefile) {
   return "";
 }
 
-// Returns the modules below a folder that are new, or differ from the committed ones.
-std::vector<std::string> built_modules_in(const std::string& folder) {
-  const std::string listing = "git ls-files -z --others --modified -- " + harness::quoted(folder);
-  std::istringstream paths(shell(listing, "", {}, 60, Command::Keep::whole).output);
+// Returns the modules that are new, or differ from the committed ones.
+std::vector<std::string> built_modules() {
+  std::istringstream paths(shell("git ls-files -z --others --modified", "", {}, 60, Command::Keep::whole).output);
   std::vector<std::string> modules;
   for (std::string path; std::getline(paths, path, '\0');) {
     if (fs::exists(path) && is_own_module(".", path)) modules.push_back(path);
@@ -91,7 +91,7 @@ Recipe with_command(Recipe recipe, const std::string& command, const Search& sea
   search.say("running " + command + " in a copy of the project, to see which modules it makes");
   recipe.commands.push_back(command);
   recipe.obstacle = run_and_get_error({command});
-  if (recipe.obstacle.empty()) recipe.modules = built_modules_in(".");
+  if (recipe.obstacle.empty()) recipe.modules = built_modules();
   return recipe;
 }
 
@@ -102,7 +102,7 @@ Recipe not_run(const std::string& command, const std::string& outside_change) {
 
 Recipe recipe_of_package(const std::string& script, Search search) {
   const std::string command = manager_for_scripts(".").run_command(script);
-  if (std::ranges::contains(search.commands, command)) return {.modules = built_modules_in(".")};
+  if (std::ranges::contains(search.commands, command)) return {.modules = built_modules()};
   if (const std::string change = outside_change_in(".", {script}); !change.empty()) return not_run(command, change);
   const ProjectCopy copy;
   search.build_shared = Search().build_shared;  // That would install the packages in the user's folder.
@@ -124,6 +124,7 @@ std::optional<Recipe> recipe_of_make(const std::string& makefile, const Search& 
   const std::string folder = makefile.contains('/') ? fs::path(makefile).parent_path().string() : ".";
   std::string command = needs_emmake ? "emmake make" : "make " + harness::quoted(target);
   if (folder != ".") command += " -C " + harness::quoted(folder);
+  command += R"--( -j"$(nproc)")--";
   const ProjectCopy copy;
   const std::string change = dry_run_make(target, folder).outside_change;
   return change.empty() ? with_command({}, command, search) : not_run(command, change);
@@ -175,6 +176,13 @@ void add_other_modules(const CMakeSuites& found, const Search& search, Recipe& r
     return recipe.left_out.push_back(fmt::format("building {} failed: {}", fmt::join(targets, ", "), error));
   if (recipe.commands.empty()) recipe.commands = {configure_command(found.request)};
   recipe.commands.push_back(command);
+  for (const CMakeExecutable& program : found.other_programs) {
+    if (!has_benchmark_name(program.target) || !std::ranges::contains(targets, program.target)) continue;
+    recipe.left_out.push_back(fmt::format(
+        "the times of {} under Node, because it uses no benchmark library; to get them, add a suite with kind = "
+        "\"command\" and command = \"node {}/{}\" to bench.toml",
+        program.target, found.request.build, program.path));
+  }
 }
 
 bool reads_emscripten_before_project() {
@@ -182,30 +190,37 @@ bool reads_emscripten_before_project() {
   return text.substr(0, text.find("\nproject")).contains("emscripten");
 }
 
-Recipe recipe_of_cmake(Search search, std::vector<std::string> options) {
+Recipe recipe_of_cmake(const std::string& source, Search search, std::vector<std::string> options) {
   options.append_range(search.cmake_arguments);
   search.build_shared = Search().build_shared;  // More targets follow, and they need the build in this folder.
-  const std::string folder = fmt::format("{}/wasm", own_build_folder);
-  const CMakeRequest request = {".", folder, release_build_arguments(options), true};
-  std::error_code is_missing;
-  fs::remove(folder + "/CMakeCache.txt", is_missing);  // It would keep the options of an earlier try.
+  const ProjectCopy copy;                       // A project may send its modules to a folder among its sources.
+  // Link options such as `--shell-file ../shell.html` expect the build folder directly below the project's.
+  const std::string folder = fs::path(fmt::format("{}/{}-wasm", source, own_build_folder)).lexically_normal();
+  const CMakeRequest request = {source, folder, release_build_arguments(options), true};
   CMakeSuites found = find_cmake_suites(request, search);
   if (found.suites.empty() && !found.error.empty()) {
     // The options that turn the benchmarks on may be to blame, and the other modules don't need them.
+    std::error_code is_missing;
     fs::remove(folder + "/CMakeCache.txt", is_missing);
     found.request = request;
     found.other_programs = query_cmake(request).executables;
   }
   for (FoundSuite& suite : found.suites) suite.name += "-node";
-  Recipe recipe = {.commands = found.commands, .suites = found.suites, .build_folder = own_build_folder};
+  Recipe recipe = {.commands = found.commands, .suites = found.suites, .build_folder = folder};
   add_other_modules(found, search, recipe);
-  if (!recipe.commands.empty()) recipe.modules = built_modules_in(folder);
+  if (!recipe.commands.empty()) recipe.modules = built_modules();
   if (!recipe.has_suite()) {
     recipe.obstacle = recipe.left_out.empty() ? found.error : std::exchange(recipe.left_out, {})[0];
   } else if (!found.error.empty()) {
     recipe.left_out.push_back("the benchmarks under Node: " + found.error);
   }
   return recipe;
+}
+
+// Bindings for JavaScript often are a CMake project of their own, which the top one doesn't include.
+bool is_nested_project(const std::string& file) {
+  static const std::regex declares_project(R"(^\s*project\s*\()", std::regex::icase | std::regex::multiline);
+  return file.ends_with("/CMakeLists.txt") && std::regex_search(whole_file(file).value_or(""), declares_project);
 }
 
 // Debian's Emscripten is old, so the job gets the version that builds the project here.
@@ -232,10 +247,14 @@ Recipe try_build(const std::vector<std::string>& files, const Search& search) tr
   if (fs::exists("CMakeLists.txt")) {
     // An option such as one for -Werror may only work with the project's own version of Emscripten.
     const std::vector<std::string> options = own_emscripten_options(files);
-    if (works(recipe_of_cmake(search, options))) return tried.back();
-    if (!options.empty() && works(recipe_of_cmake(search, {}))) return tried.back();
+    if (works(recipe_of_cmake(".", search, options))) return tried.back();
+    if (!options.empty() && works(recipe_of_cmake(".", search, {}))) return tried.back();
     // The toolchain only sets this variable in project(), and some projects read it before that.
-    if (reads_emscripten_before_project() && works(recipe_of_cmake(search, {"-DEMSCRIPTEN=1"}))) return tried.back();
+    if (reads_emscripten_before_project() && works(recipe_of_cmake(".", search, {"-DEMSCRIPTEN=1"})))
+      return tried.back();
+  }
+  for (const std::string& project : files | std::views::filter(is_nested_project) | std::views::take(max_tried_files)) {
+    if (works(recipe_of_cmake(fs::path(project).parent_path(), search, {}))) return tried.back();
   }
   const auto scripts = files | std::views::filter(is_build_script) | std::ranges::to<std::vector>();
   if (!scripts.empty() && works(recipe_of_scripts(scripts, search))) return tried.back();
@@ -290,14 +309,15 @@ ECOSYSTEM({.rank = 1000, .find = find, .needs = needs});
 std::vector<std::string> files_naming_emscripten() {
   static const std::regex of_build(
       R"((^|/)(CMakeLists\.txt|CMakePresets\.json|Makefile|package\.json|[^/]*\.(cmake|sh|ya?ml))$)");
+  static const std::regex setting(R"([ ":]-s ?[A-Z][A-Z_0-9]{3,}=)");  // such as -sMODULARIZE=1
   static const std::regex vendored("(^|/)(deps|extern(al)?|third[_-]?party|3rdparty|vendor|node_modules)/");
   std::vector<std::string> files = project_files();
   std::erase_if(files, [](const std::string& file) {
     if (!std::regex_search(file, of_build) || std::regex_search(file, vendored)) return true;
     const std::string text = harness::whole_file(file).value_or("");
     const bool is_for_cmake = file.contains("CMake") || file.ends_with(".cmake");
-    return !emscripten_ecosystem::starts_emscripten(text) &&
-           !(is_for_cmake && harness::lower_case(text).contains("emscripten"));
+    if (emscripten_ecosystem::starts_emscripten(text)) return false;
+    return !is_for_cmake || !(harness::lower_case(text).contains("emscripten") || std::regex_search(text, setting));
   });
   return files;
 }
