@@ -160,8 +160,8 @@ target_sources(setup PRIVATE ${built_from_file})
 add_dependencies(setup built_from)
 
 # So are the jobs of ci/ that `init` writes.
-set(jobs pull_request comment gitlab sources/pull_request sources/gitlab)
-set(job_constants pull_request_workflow comment_workflow gitlab_job pull_request_sources gitlab_sources)
+set(jobs pull_request comment gitlab history gitlab_history sources/pull_request sources/gitlab)
+set(job_constants pull_request_workflow comment_workflow gitlab_job history_workflow gitlab_history_jobs pull_request_sources gitlab_sources)
 set(job_code "")
 foreach(job constant IN ZIP_LISTS jobs job_constants)
   file_literals(text @text@ ../ci/${job}.yml)

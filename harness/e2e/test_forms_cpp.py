@@ -38,6 +38,7 @@ class TestGoogleBenchmark(FromCondaForge):
     folder, headers = "google_benchmark", ["benchmark/benchmark.h"]
     upgrade = from_conda_forge("benchmark")
     skipped = {"skips"}
+    with_setup = ["paused"]
 
     def plain_names(self, built):
         return [prefix + name for prefix, command in built.suites()
@@ -61,6 +62,7 @@ class TestGoogleBenchmark(FromCondaForge):
 class TestCatch2(FromCondaForge):
     folder, headers = "catch2", ["catch2/catch.hpp", "catch2/catch_all.hpp"]
     upgrade = from_conda_forge("catch2")
+    with_setup = ["advanced/setup"]
 
     def plain_times(self, built, samples=20):
         times, seen = {}, Counter()

@@ -13,6 +13,7 @@ PRINTED = "a line\nand a part of one"
 class TestGo(Forms):
     """The newest release is the one that the weekly job installs."""
     folder = "go"
+    with_setup = ["BenchmarkLoopStopTimer", "BenchmarkCleanup"]
     refused = {"BenchmarkInsteadOfTime/score": "accuracy", "BenchmarkInsteadOfTime/nothing": "no number"}
     skipped = {"BenchmarkSkipped", "BenchmarkRun/skipped", "options:BenchmarkShort"}
     constant = {"options:BenchmarkOtherPackage"}

@@ -29,6 +29,7 @@ def plain_results(built, arguments):
 @needs("mvn", "javac")
 class TestJmh(Forms):
     folder = "jmh"
+    with_setup = ["Fixtures.invocation"]
     upgrade = f"sed 's|<version>1.37<|<version>RELEASE<|' '{PINS}/jmh/pom.xml' > pom.xml && {shlex.join(MAVEN)}"
     # Each form needs two JVMs, so the quick test only runs those that need the hook.
     run_options = ("--filter", "*größe*", "--filter", "*coldSingleShot", "--filter", "*trialAndIteration", "--filter", "*size=3")

@@ -44,11 +44,13 @@ class ScriptForms(Forms):
 
 
 class TestTinybench(ScriptForms):
+    with_setup = ["hooks/each"]
     folder, packages, command = "tinybench", ["tinybench"], "node --expose-gc forms.mjs"
     skipped = {"calls/aborted"}
 
 
 class TestMitata(ScriptForms):
+    with_setup = ["computed"]
     folder, packages, command = "mitata", ["mitata"], "node --expose-gc forms.mjs"
 
 

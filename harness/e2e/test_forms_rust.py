@@ -22,6 +22,7 @@ class WithCargo(Forms):
 
 class TestCriterion(WithCargo):
     folder = "criterion"
+    with_setup = ["batched", "each call"]
 
     def plain_names(self, built):
         return [prefix + name for prefix, command in built.suites() for name in re.findall(r"(.*): benchmark", built.shell(f"{command} --list"))]
@@ -44,6 +45,7 @@ class TestCriterion2(TestCriterion):
 @pytest.mark.weekly  # test_each_language.py runs a gate with divan.
 class TestDivan(WithCargo):
     folder = "divan"
+    with_setup = ["input_references"]
     refused = {"forms::prints": "eprintln"}
     skipped = {"forms::returns_early"}
 

@@ -12,8 +12,8 @@
 #include "harness/pairing/exclusive_runs.h"
 #include "harness/process/language.h"
 #include "harness/process/protocol/emscripten.h"
-#include "harness/profile/paused_code.h"
 #include "harness/profile/program_stack_sampler.h"
+#include "harness/profile/untimed_code.h"
 #include "harness/stats/summary.h"
 #include "harness/support/error.h"
 
@@ -143,8 +143,8 @@ StackProfile Profiler::add_samples(StackSampler& sampler, const Launch& launch, 
   for (StackSample& sample : taken.samples) {
     if (sample.running_function.empty()) sample.running_function = name_of_innermost(sample.frames);
   }
+  const double overrun = leave_out_untimed_samples(taken, is_head ? sources_.head : sources_.base);
   keep_project_paths(taken, is_head ? sources_.head : sources_.base);
-  const double overrun = leave_out_paused_samples(taken, is_head ? sources_.head : sources_.base);
   sampled_overrun_ = std::max(sampled_overrun_, overrun);
   StackProfile& all = is_head ? profiles_.head : profiles_.base;
   for (StackSample sample : taken.samples) {

@@ -10,7 +10,6 @@
 
 #include "harness/git/git.h"
 #include "harness/profile/cause_search.h"
-#include "harness/profile/paused_code.h"
 #include "harness/profile/renames.h"
 #include "harness/profile/wasm_sources.h"
 #include "harness/source/functions.h"
@@ -158,19 +157,6 @@ TEST(Suspects, AreNeverAcceptedFiles) {
   ASSERT_EQ(changes.edits().size(), 1);
   const EditedProject project({{"a.c", ""}});
   EXPECT_THAT(find_suspects(changes, project.profiles, {}), testing::IsEmpty());
-}
-
-TEST(PausedLines, LieBetweenAStopAndAStartInOneBlock) {
-  const auto paused = [](const std::string& text) { return paused_lines(split_into_lines(text)); };
-  EXPECT_THAT(paused("for (auto _ : s) {\n  s.PauseTiming();\n  a();\n\n  b();\n  s.ResumeTiming();\n  c();\n}\n"),
-              ElementsAre(3, 4, 5));
-  EXPECT_THAT(paused("\tb.StopTimer()\n\tfill()\n\tb.StartTimer()\n\twork()\n"), ElementsAre(2));
-  // In each of these, work() is timed.
-  for (const char* text : {"\tif bad {\n\t\tb.StopTimer()\n\t}\n\twork()\n\tb.StartTimer()\n",
-                           "  if (rare) s.PauseTiming();\n  work();\n  if (rare) s.ResumeTiming();\n",
-                           "  s.PauseTiming(); fill(); s.ResumeTiming();\n  work();\n  s.ResumeTiming();\n",
-                           "  s.PauseTiming();\n  fill_and_resume(s);\n  work();\n}\n"})
-    EXPECT_THAT(paused(text), testing::IsEmpty()) << text;
 }
 
 TEST(Suspects, AreNoImportsIfOtherCodeChanged) {

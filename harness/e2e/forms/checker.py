@@ -92,6 +92,7 @@ class Forms:
     refused: Mapping[str, str] = {}  # swarmperf refuses these forms, and each reason contains the given words.
     skipped: Collection[str] = ()  # These forms skip themselves.
     constant: Collection[str] = ()  # These forms don't depend on work.txt.
+    with_setup: Collection[str] = ()  # These forms call untimed() or prepare() between the timed calls.
     run_options: Collection[str] = ()  # These options make the quick run cheaper, such as a --filter.
 
     def plain_names(self, built: Built) -> Collection[str]:
@@ -142,6 +143,16 @@ class Forms:
         assert_none([f"{row['benchmark']}: {row['why']}" for row in run["failures"] if not row["skipped"]]
                     + [f"{name}: has no number" for name in expected - set(rows)]
                     + [f"{name}: has a number" for name in set(rows) - self.measured(rows)])
+
+    def test_a_profile_leaves_out_untimed_code(self, built: Built) -> None:
+        if not self.with_setup:
+            pytest.skip("no form of this tool has a setup that a profile can tell apart")
+        for name in self.with_setup:
+            built.swarmperf("profile", name, "--processes", "1", "--folded", "stacks.txt")
+            weights = {"timed": 0.0, "untimed": 0.0}
+            for stack, _, weight in (line.rpartition(" ") for line in (built.folder / "stacks.txt").read_text().splitlines()):
+                weights["untimed" if "untimed" in stack or "prepare" in stack else "timed"] += float(weight)
+            assert weights["untimed"] < 0.05 * weights["timed"], (name, weights)
 
     @pytest.mark.weekly
     @pytest.mark.measures

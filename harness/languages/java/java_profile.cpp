@@ -41,6 +41,15 @@ SourceFrame parse_flight_frame(const std::string& line) {
           line_label == std::string::npos ? 0 : int(std::strtol(line.c_str() + line_label + 6, nullptr, 10))};
 }
 
+// JMH's loop for the method "parse" is called "parse_avgt_jmhStub". The only other methods of the user's that it calls
+// are those that run before or after each call, outside the timer.
+bool is_in_fixture_of_call(const StackSample& sample, const std::string& loop_line) {
+  if (sample.frames.empty() || !loop_line.contains("_jmhStub(")) return false;
+  const SourceFrame& callee = sample.frames.back();
+  const bool is_of_tool = callee.file.starts_with("org/openjdk/jmh/") || callee.file.starts_with("java/");
+  return !is_of_tool && !loop_line.contains('.' + callee.function.substr(callee.function.rfind('.') + 1) + '_');
+}
+
 class FlightRecorder final : public StackSampler {
  public:
   // An option on JMH's command line would replace the options in the benchmark's @Fork, so our options are passed to
@@ -126,7 +135,7 @@ std::vector<StackSample> parse_flight_samples(const std::string& printed) {
       is_in_stack = true;
       sample = {};
     } else if (is_in_stack && reaches_loop) {
-      samples.push_back(sample);
+      if (!is_in_fixture_of_call(sample, line)) samples.push_back(sample);
       is_in_stack = false;
     } else if (is_in_stack && line.find('(') != std::string::npos) {
       sample.frames.push_back(parse_flight_frame(line));

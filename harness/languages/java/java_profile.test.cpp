@@ -22,6 +22,13 @@ TEST(FlightSamples, AreThoseInsideTheBenchmarksLoop) {
 
 jdk.ExecutionSample {
   stackTrace = [
+    Main.beforeEachCall() line: 5
+    org.example.jmh_generated.Main_parse_jmhTest.parse_avgt_jmhStub(InfraControl) line: 188
+  ]
+}
+
+jdk.ExecutionSample {
+  stackTrace = [
     Main.setup() line: 3
   ]
 }

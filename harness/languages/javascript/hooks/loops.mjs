@@ -1,6 +1,7 @@
 // The timing loops. Each is compiled for a single function, because V8 remembers what a loop has called, and a loop that had
 // called other functions would be slower. The function's result is kept, so that its work can't be optimised away.
 import {now} from "./batches.mjs";
+import {outsideTimer} from "./profile.mjs";
 import {isInPair} from "./question.mjs";
 import {isWatchingCalls, watchingClock} from "./unawaited.mjs";
 
@@ -46,7 +47,8 @@ export function loopWithBreaks(fn, self, {isAsync, waits, before, after}) {
       ${after ? `${wait} after.call(self, "run");` : ""}
     }
     return [elapsed, last];`);
-  return (operations) => elapsedOf(loop(fn, self, clock(), operations, before, after));
+  const hooks = [before, after].map(outsideTimer);
+  return (operations) => elapsedOf(loop(fn, self, clock(), operations, ...hooks));
 }
 
 // Runs a loop several times at once. Its result is their mean, so an operation's time is still that of one call.

@@ -2,6 +2,7 @@
 // and returns those parts of the result that suites usually read.
 import {measured, now, startBatches} from "./batches.mjs";
 import {isPromise, loopAround, loopWithArguments} from "./loops.mjs";
+import {outsideTimer} from "./profile.mjs";
 import {announce, failure, inAskedOrder, nameOf, tell, wants} from "./question.mjs";
 import {retentionSeconds} from "./retention.mjs";
 
@@ -77,7 +78,7 @@ function severalCalls(fn, makers, count, isAsync) {
 async function measureCalls(yielded, own, concurrency = 1) {
   const fn = typeof yielded === "function" ? yielded : yielded?.bench ?? yielded?.manual;
   if (typeof fn !== "function") throw new TypeError("the generator yields no function");
-  const makers = typeof yielded === "function" ? [] : Array.from({length: fn.length}, (_, i) => yielded[i]);
+  const makers = typeof yielded === "function" ? [] : Array.from({length: fn.length}, (_, i) => outsideTimer(yielded[i]));
   const given = [];
   for (const make of makers) given.push(await make());
   const first = fn(...given), isAsync = isPromise(first);

@@ -20,6 +20,9 @@ const ownFolder = new URL(".", import.meta.url).href;
 // Matches these hooks and the tool that they wrap.
 const isFramework = ({url}) => url.slice(0, url.lastIndexOf("/") + 1) === ownFolder || url.includes("observed-by-swarmperf");
 
+// Wraps a function that runs between the timed calls, so that its samples can be left out.
+export const outsideTimer = (hook) => (file && hook ? function untimedHook(...given) { return hook.apply(this, given); } : hook);
+
 const engineWork = (name) => ({"(garbage collector)": "[garbage collector]", "(idle)": "[waiting]"})[name] ?? "[native code]";
 const pathOf = (url) => (url.startsWith("file:") ? fileURLToPath(url) : url);
 
@@ -136,6 +139,11 @@ class Stacks {
     return [[/^\(.*\)$/.test(frame.functionName) ? engineWork(frame.functionName) : frame.functionName, "", 0]];
   }
 
+  isUntimed(node) {
+    for (let at = node; at; at = this.#parents.get(at.id)) if (at.callFrame.functionName === "untimedHook" && isFramework(at.callFrame)) return true;
+    return false;
+  }
+
   // Whether Node was finding, reading or compiling a module. V8 doesn't say which one.
   isLoading(node) {
     if (this.#scripts.length === 0) return false;
@@ -206,7 +214,7 @@ function writeStacks(session, {nodes, startTime, endTime}, isWholeProgram) {
   // A whole program's samples are compared with its elapsed time, and V8 takes fewer than it's asked for: on a busy machine, perhaps none.
   const tickSeconds = (isWholeProgram ? (endTime - startTime) / (ticksOf(sampled) || 1) : interval) / 1e6;
   const loading = new Set(sampled.filter((node) => stacks.isLoading(node)));
-  const isLeftOut = (node) => loading.has(node) || (isServer && node.callFrame.functionName === "(idle)");
+  const isLeftOut = (node) => loading.has(node) || stacks.isUntimed(node) || (isServer && node.callFrame.functionName === "(idle)");
   const all = [...sampled.flatMap((node) => (isLeftOut(node) ? [] : stacks.of(node))), ...isServer ? [] : stacks.ofLoading(ticksOf([...loading]))];
   const lines = all.map(({ticks, frames}) => JSON.stringify({seconds: ticks * tickSeconds, count: Math.round(ticks), frames}) + "\n");
   appendFileSync(file, lines.join(""));
