@@ -47,6 +47,36 @@ def test_a_slowdown_under_the_conditions_of_a_plain_run_fails(project, condition
     assert result.code == code and rows["BM_fill"]["verdict"] == "same", result.out
 
 
+# The first plain run holds a lock until the other version has failed to get it, which only happens side by side.
+COLLIDES = """import fcntl, os, sys, time
+def factor(seconds, names, processors):
+    if seconds < 2 or len(names) < 2:
+        return 1
+    lock = open({lock!r}, "a")
+    try:
+        fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except OSError:
+        lock.write("collided")
+        lock.close()
+        sys.exit("the port is taken")
+    for _ in range(300):
+        if not os.path.getsize({lock!r}):
+            time.sleep(0.1)
+    return {factor}
+"""
+
+
+@pytest.mark.skipif(len(os.sched_getaffinity(0)) < 2, reason="needs two cores")
+@pytest.mark.parametrize("factor, verdict", [(1.001, "same"), (3, "slower")])
+def test_plain_runs_that_collide_side_by_side_take_turns(project, tmp_path, factor, verdict):
+    lock = tmp_path / "lock"
+    commit(project, {"bench.toml": TOML.format(sys.executable, " --benchmark_min_time=2", ""), "suite.py": SUITE,
+                     "slowdown.py": COLLIDES.format(lock=str(lock), factor=1)})
+    commit(project, {"slowdown.py": COLLIDES.format(lock=str(lock), factor=factor)})
+    result, rows = gate(project, "--all", "--no-cause")
+    assert (lock.read_text(), rows["BM_find"]["verdict"]) == ("collided", verdict), result.out
+
+
 def test_a_crash_in_the_order_of_the_suite_fails(project):
     result, rows = gate_with(project, "os.abort() if seconds >= 0.4 and 'BM_fill' in names else 1")
     assert result.code == 5 and "in a plain run" in rows["BM_find"]["note"], result.out

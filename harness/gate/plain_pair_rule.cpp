@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <vector>
 
 #include "harness/gate/rule.h"
 #include "harness/stats/small_sample_intervals.h"
@@ -25,7 +26,25 @@ double margin_for_more_pairs(const PlainPairs& pairs) {
   return margin_for(pairs, pairs.pair_s <= cheap_pair_s ? pairs.tolerance : wide);
 }
 
+double standard_error(const PlainPairs& pairs) {
+  return pairs.has_ratios ? pairs.noise / std::sqrt(double(pairs.differences.size())) : 0;
+}
+
+// However noisy the machine is, half as much time again is always followed up.
+double margin_for_noise(const PlainPairs& pairs) { return std::min(2 * standard_error(pairs), std::log(1.5)); }
+
 }  // namespace
+
+double noise_of_plain_pairs(std::span<const double> deviations) {
+  std::vector<double> gains;
+  for (const double deviation : deviations) {
+    if (deviation < 0) gains.push_back(-deviation);
+  }
+  constexpr std::size_t min_gains = 4;
+  if (gains.size() < std::max(min_gains, deviations.size() / 5)) return 0;
+  constexpr double median_of_half_normal = 0.6745;
+  return stats::median(gains) / median_of_half_normal;
+}
 
 bool differ_from_short_pairs(const PlainPairs& pairs) {
   const double excess = stats::mean(pairs.differences) - pairs.short_change,
@@ -34,14 +53,16 @@ bool differ_from_short_pairs(const PlainPairs& pairs) {
 }
 
 PlainPairCall judge_plain_pairs(const PlainPairs& pairs) {
-  const double margin = margin_for_more_pairs(pairs);
-  if (!(stats::mean(pairs.differences) - pairs.short_change > margin)) return PlainPairCall::agree;
+  const double margin = margin_for_more_pairs(pairs), excess = stats::mean(pairs.differences) - pairs.short_change;
+  if (!(excess > std::max(margin, margin_for_noise(pairs)))) return PlainPairCall::agree;
   const std::size_t taken = pairs.differences.size();
   const std::size_t slower = count_slow_runs(pairs.differences, pairs.short_change, margin).in_head;
   const SlowRunCount slow =
       pairs.has_ratios ? count_slow_runs(pairs.differences, pairs.short_change, std::max(margin, far_slower_run))
                        : SlowRunCount();
   if (taken < thresholds.max_long_pairs) return PlainPairCall::need_more;
+  // Among many benchmarks, one exceeds two standard errors by chance, and would then cost dozens of plain pairs.
+  if (excess < 3 * standard_error(pairs) && taken < looks.front().pairs) return PlainPairCall::need_more;
   if (slow.has_several_in_head_only()) return PlainPairCall::show_slowdown;
   // A very short run is noisy, and a single slow run may come again.
   const bool deserves_more = pairs.pair_s <= (slow.has_one_in_head_only() ? cheap_pair_s : very_cheap_pair_s);

@@ -14,7 +14,13 @@ struct PlainPairs {
   double tolerance = 0;     // on the same scale
   bool has_ratios = true;
   double pair_s = 0;  // A pair may have to run a whole suite.
+  double noise = 0;   // from noise_of_plain_pairs()
 };
+
+// Takes how far the plain pairs of all benchmarks were from their short ones, and returns the standard deviation that
+// the machine adds to a plain pair. Returns 0 if there are too few to tell. Only pairs in which the new version was the
+// quicker one count, so that no slowdown passes as noise, however many benchmarks it has.
+double noise_of_plain_pairs(std::span<const double> deviations);
 
 // Whether the plain pairs are further from the short ones than the tolerance, in either direction. A long pair on a
 // shared core can then often settle the matter.

@@ -378,10 +378,12 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
   apply_slow_runs(e, v);
   apply_policy(policy, today, v);
   if (e.lacks_long_run && (v.verdict == VerdictKind::same || v.verdict == VerdictKind::faster)) {
-    v.note =
-        time_ran_out(fmt::format("short runs show {}, but time ran out before a long run could rule out rare costs",
-                                 change_text(v.change.value_or(0), v))) +
-        e.remark;
+    const std::string short_runs = "short runs show " + change_text(v.change.value_or(0), v);
+    v.note = e.has_open_plain_pair
+                 ? Note(Reason::stopped,
+                        short_runs + ", but a plain run was slower; the gate was red already, so it wasn't repeated")
+                 : time_ran_out(short_runs + ", but time ran out before a long run could rule out rare costs");
+    v.note += e.remark;
     v.verdict = VerdictKind::unsure;
     v.lacks_pairs = true;
     v.confirmed.reset();

@@ -48,10 +48,11 @@ struct Evidence {
   bool runs_unchanged_code = false;                 // the same machine code on the same data: nothing was measured
   std::vector<std::string> changed_functions = {};  // only those that the benchmark reaches
   bool lacks_long_run = false;                      // time ran out before long runs could rule out a rare cost
-  std::string long_run_contradiction = {};          // how unfinished long runs contradict a slowdown, if they do
-  std::size_t far_slower_pairs = 0;                 // time ran out, but so many pairs prove a slowdown (rule.h)
-  bool lacks_pairs = false;                         // time ran out before it was settled
-  SlowRuns slow_runs = {};                          // only if they decide the verdict, or forbid a pass
+  bool has_open_plain_pair = false;         // It looked slower, and wasn't repeated because the gate was red already.
+  std::string long_run_contradiction = {};  // how unfinished long runs contradict a slowdown, if they do
+  std::size_t far_slower_pairs = 0;         // time ran out, but so many pairs prove a slowdown (rule.h)
+  bool lacks_pairs = false;                 // time ran out before it was settled
+  SlowRuns slow_runs = {};                  // only if they decide the verdict, or forbid a pass
   bool is_slower_by_mean = false;
   std::vector<harness::OtherMetric> other_metrics = {};
 };

@@ -481,11 +481,12 @@ class PairOfProcesses {
                   request_for(tasks, true, core, random, same_seed_)},
         short_slices_core_(tasks[0]->is_plain && !tasks[0]->is_long ? std::optional(core) : std::nullopt),
         long_turn_s_(tasks[0]->is_long ? std::min(long_turn_s, tasks[0]->measured_s / min_long_turns) : 0),
+        runs_side_by_side_(tasks[0]->order && tasks[0]->order->runs_side_by_side),
         steal_(core) {}
 
   void run(const Meanwhile& meanwhile, std::array<Tap*, 2> taps) {
     Tap *const first_tap = taps[head_first_], *const second_tap = taps[!head_first_];
-    if (pairing_ != Pairing::twin && pairing_ != Pairing::lockstep) {
+    if (pairing_ != Pairing::twin && pairing_ != Pairing::lockstep && !runs_side_by_side_) {
       // Each launch is prepared right before it runs, because the first one may undo what `prepare` did.
       const auto alone = [](const PreparedLaunch& launch, Tap* tap, const Meanwhile& then) {
         return harness::run(tapped_command(tap, launch.command()), launch.limits(), notifying_taps({tap}, then));
@@ -496,7 +497,12 @@ class PairOfProcesses {
       return;
     }
     PreparedLaunch &first = prepare(head_first_), &second = prepare(!head_first_);
-    if (pairing_ == Pairing::twin) {
+    if (runs_side_by_side_) {
+      first.keep_files_apart_from(second);
+      second.keep_files_apart_from(first);
+      outcomes_ = run_all({tapped_command(first_tap, first.command()), tapped_command(second_tap, second.command())},
+                          {first.limits(), second.limits()}, notifying_taps({first_tap, second_tap}, meanwhile));
+    } else if (pairing_ == Pairing::twin) {
       first.run_beside(second);
       second.run_beside(first);
       std::optional<ShortSlices> slices;
@@ -540,6 +546,7 @@ class PairOfProcesses {
   std::array<std::optional<PreparedLaunch>, 2> prepared_;
   const std::optional<int> short_slices_core_;
   const double long_turn_s_;  // 0 unless it's a long pair
+  const bool runs_side_by_side_;
   const StealMeter steal_;
   std::vector<Outcome> outcomes_;  // in the order in which they were started
 };

@@ -59,6 +59,7 @@ struct CallCost {
 struct SuiteOrder {
   std::vector<std::array<Benchmark, 2>> benchmarks = {};  // base, head
   bool is_single_threaded = true;                         // Each of them could share a core.
+  bool runs_side_by_side = false;  // Both versions run at once, and the scheduler gives each a core of its own.
 };
 
 // A benchmark and its calibration. If there's nothing to compare, head is unused.

@@ -1,5 +1,5 @@
-// A plain pair runs each version as the user's own command would: one after the other, on all processors, in the order
-// of the suite, and each benchmark for as long as its tool runs it.
+// A plain pair runs each version as the user's own command would: on all processors, in the order of the suite, and
+// each benchmark for as long as its tool runs it.
 #pragma once
 
 #include <memory>

@@ -239,6 +239,10 @@ void PreparedLaunch::run_beside(const PreparedLaunch& other) {
         can_use_sweep_barrier(other.suite_.kind, other.listing_))
       add_sweep_barrier(suite_.kind, command_, folder_->path, other.folder_->path);
   }
+  keep_files_apart_from(other);
+}
+
+void PreparedLaunch::keep_files_apart_from(const PreparedLaunch& other) {
   if (request_.is_head && command_.added["TMPDIR"] == other.command_.added.at("TMPDIR"))
     command_.added["TMPDIR"] = second_temporary_folder(suite_);
 }

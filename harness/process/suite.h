@@ -220,6 +220,8 @@ class PreparedLaunch {
   void meet(int in, int out);
   // Tells suites that support it which launch runs at the same time. Each keeps measuring until the other is ready.
   void run_beside(const PreparedLaunch& other);
+  // Is enough for a launch that runs at the same time as the other, but on a core of its own.
+  void keep_files_apart_from(const PreparedLaunch& other);
   // Tells suites that support it which launch had its turn before this one, so that they do the same work.
   void run_after(const PreparedLaunch& other);
   // Returns the folder in which a tool's hook leaves its reports, or "".

@@ -323,7 +323,7 @@ void TimeComparison::calibrate(std::vector<Task> tasks) {
   results_ = calibrate_benchmarks(std::move(tasks), limit_.for_calibration_s(), tools, context_.random);
   add_self_checks();
   plan_runs(results_.all(), context_.policy.budget_s ? limit_.left_s() : std::numeric_limits<double>::infinity());
-  plain_pairs_s_ = plan_plain_pairs(results_, scope_);
+  plain_pairs_s_ = plan_plain_pairs(results_, scope_, tools.launcher.places().size());
 }
 
 void TimeComparison::add_self_checks() {

@@ -73,6 +73,7 @@ gate::Evidence evidence_of(const PairedState& state) {
       .fresh = pooled ? gate::Contrast() : contrast_of(state.fresh),
       .remark = std::move(remark),
       .lacks_long_run = state.long_runs.is_needed || (state.long_runs.lacks_plain_pair && !is_confirmed_slower(state)),
+      .has_open_plain_pair = state.long_runs.is_left_open,
       .long_run_contradiction = state.long_runs.contradiction,
       .far_slower_pairs = state.far_slower_pairs,
       .lacks_pairs = pooled && pooled->awaits_confirmation,

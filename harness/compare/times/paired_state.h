@@ -34,6 +34,7 @@ struct LongRunState {
   std::string contradiction = {};  // why a slowdown of the short pairs isn't confirmed, if long pairs doubt it
   PairedTask replaced = {};        // the short pairs, once long ones have replaced them
   double replaced_change = 0;      // the median of their differences
+  bool is_left_open = false;       // A plain pair disagreed, but the gate was red already, so no more were taken.
   bool lacks_plain_pair = false;   // It hasn't run yet, or showed something that later ones have to settle.
 };
 

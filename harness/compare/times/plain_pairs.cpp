@@ -40,10 +40,22 @@ bool needs_plain_pair(const PairedTask& measured) {
   return has_plain_run(task) && affordable_run_s(task, fraction_of_limit) >= usual_plain_run_s(*task.base_arm);
 }
 
+// Returns about how long a pair takes that ends with this one of the watched benchmarks.
+double plain_pair_s(const PlainRun& run, std::size_t watched) {
+  return (run.order->runs_side_by_side ? 1 : 2) * run.ends_s[watched];
+}
+
 double first_pairs_s(std::span<const PlainRun> runs) {
   double seconds = 0;
-  for (const PlainRun& run : runs) seconds += 2 * run.ends_s.back();
+  for (const PlainRun& run : runs) seconds += plain_pair_s(run, run.ends_s.size() - 1);
   return seconds;
+}
+
+// Work for other threads would have competed with the other version for its core, and a failure may be a collision.
+bool needs_all_cores(const std::array<Launch, 2>& pair) {
+  return std::ranges::any_of(pair, [](const Launch& launch) {
+    return launch.used_several_threads || (!launch.failure.empty() && !launch.skipped);
+  });
 }
 
 class PlainPairCheck {
@@ -58,7 +70,7 @@ class PlainPairCheck {
       state.long_runs.lacks_plain_pair = false;
       scope.skipped = {};  // They could no longer change the result.
     }
-    std::vector<PlainRun> runs = plain_runs_of(results_, scope);
+    std::vector<PlainRun> runs = plain_runs_of(results_, scope, context_.tools.launcher.places().size());
     if (runs.empty()) return;
     StepLog::begin("plain pairs");
     check_in_own_processes();
@@ -69,7 +81,7 @@ class PlainPairCheck {
     take_long_pairs(runs);
     for (PlainRun& run : runs) {
       while (!is_over() && take_pair(run, [&](const PlainBenchmark& each) {
-        return call_of(each) == gate::PlainPairCall::need_more;
+        return call_of(each) == gate::PlainPairCall::need_more && is_worth_more_pairs(each);
       }))
         continue;
     }
@@ -90,6 +102,19 @@ class PlainPairCheck {
            shown_as(gate::decide(evidence_of(state), context_.policy, today())) == Shown::slower;
   }
 
+  // Once the gate is red, its author would only wait for more rows to be decided.
+  bool is_worth_more_pairs(const PlainBenchmark& benchmark) const {
+    constexpr double max_wait_s = 5;
+    const bool wants_only_answer = context_.request.kind == SessionKind::gate && !context_.request.is_thorough;
+    return !wants_only_answer || benchmark.plain.pair_s * double(benchmark.plain.together) <= max_wait_s ||
+           std::ranges::none_of(results_.states, [&](const TimeState& state) { return blocks_gate(state); });
+  }
+
+  bool blocks_gate(const TimeState& state) const {
+    return fails_gate(state) && context_.request.broken_base.empty() &&
+           gate::fails_on(context_.policy, evidence_of(state).contrast.series, Shown::slower);
+  }
+
   // Calls `judge` with the differences of these pairs, and what's needed to compare them with the state's.
   template <class Judge>
   auto compare(const PairedTask& paired, const TimeState* state, Judge judge) const {
@@ -99,7 +124,8 @@ class PlainPairCheck {
     const std::vector<double> differences = long_run_differences(paired);
     const bool has_estimate = state != nullptr && std::isfinite(state->judged.judgement.estimate);
     return judge(gate::PlainPairs{differences, has_estimate ? state->judged.judgement.estimate : 0, judged.tolerance,
-                                  judged.scale == stats::Scale::ratio, paired.pair_s * double(paired.together)});
+                                  judged.scale == stats::Scale::ratio, paired.pair_s * double(paired.together),
+                                  noise_});
   }
 
   gate::PlainPairCall call_of(const PlainBenchmark& benchmark) const {
@@ -155,7 +181,7 @@ class PlainPairCheck {
       if (!is_chosen(benchmark)) continue;
       chosen.push_back(&benchmark);
       tasks.push_back(&benchmark.plain.task);
-      pair_s = 2 * run.ends_s[i];
+      pair_s = plain_pair_s(run, i);
     }
     if (chosen.empty() || pair_s > seconds_allowed()) return false;
     Tools& tools = context_.tools;
@@ -167,12 +193,18 @@ class PlainPairCheck {
         spent_s / (spent_s + left_s_), left_s_,
         "a plain run of " + (tasks.size() == 1 ? tasks[0]->base.name : number_of(tasks.size(), "benchmark")));
     std::vector<std::array<Launch, 2>> pairs = tools.launcher.pair_together(tasks, context_.random, {});
+    if (run.order->runs_side_by_side && std::ranges::any_of(pairs, needs_all_cores)) {
+      run.order->runs_side_by_side = false;
+      return take_pair(run, is_chosen);
+    }
     left_s_ -= pair_s;
     for (std::size_t i = 0; i < chosen.size(); ++i) {
       chosen[i]->plain.pair_s = seconds_since(tools.launcher, start) / double(chosen.size());
       chosen[i]->plain.together = chosen.size();
       add_pair(*chosen[i], std::move(pairs[i]));
+      note_deviation(*chosen[i]);
     }
+    noise_ = gate::noise_of_plain_pairs(deviations_);
     return true;
   }
 
@@ -188,6 +220,13 @@ class PlainPairCheck {
     for (Launch& launch : pair) launch.round = std::int64_t(plain.pairs.size());
     if (benchmark.state) store(pair, "a plain run");
     plain.pairs.push_back(std::move(pair));
+  }
+
+  void note_deviation(const PlainBenchmark& benchmark) {
+    if (!benchmark.plain.failure.empty()) return;
+    compare(benchmark.plain, state_of(benchmark), [&](const gate::PlainPairs& pairs) {
+      if (pairs.has_ratios) deviations_.push_back(pairs.differences.back() - pairs.short_change);
+    });
   }
 
   // A long pair on a shared core is more precise than a plain one, and needn't run the rest of the suite.
@@ -251,8 +290,9 @@ class PlainPairCheck {
         if (!benchmark.state) unskip(benchmark);
         TimeState* const state = state_of(benchmark);
         if (state == nullptr) continue;
-        if (call == gate::PlainPairCall::need_more) {  // Time has run out.
+        if (call == gate::PlainPairCall::need_more) {
           state->long_runs.lacks_plain_pair = true;
+          state->long_runs.is_left_open = !is_worth_more_pairs(benchmark);  // Otherwise, time has run out.
         } else if (benchmark.head_failures > 0) {
           state->measured.failure = "head: " + benchmark.plain.failure + " (in a plain run of its suite)";
         } else {
@@ -282,6 +322,8 @@ class PlainPairCheck {
   const Deadline start_ = context_.tools.launcher.now();
   std::vector<TimeState*> doubtful_;  // A single pair has disagreed with their short ones.
   double left_s_ = 0;
+  std::vector<double> deviations_;  // of each benchmark's plain pairs from its short ones
+  double noise_ = 0;
 };
 
 }  // namespace
@@ -291,7 +333,7 @@ bool gets_plain_pair(const Task& task) {
   return task.head_arm != nullptr && arm.suite.long_run_s > 0 && !is_server(task) && !arm.listing.fixed_iterations;
 }
 
-double plan_plain_pairs(PairedResults& results, PlainPairScope scope) {
+double plan_plain_pairs(PairedResults& results, PlainPairScope scope, std::size_t cores) {
   for (TimeState& state : results.states) {
     const Task& task = state.measured.task;
     if (scope.selected.empty() || !needs_plain_pair(state.measured)) continue;
@@ -303,7 +345,7 @@ double plan_plain_pairs(PairedResults& results, PlainPairScope scope) {
     runs.is_skipped = true;
     runs.paired = {};
   }
-  return first_pairs_s(plain_runs_of(results, scope));
+  return first_pairs_s(plain_runs_of(results, scope, cores));
 }
 
 void run_plain_pairs(PairedResults& results, PlainPairScope scope, const ComparisonContext& context,

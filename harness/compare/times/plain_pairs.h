@@ -25,7 +25,7 @@ struct PlainPairScope {
 bool gets_plain_pair(const Task& task);
 
 // Lets plain pairs replace the long pairs that plan_runs() has planned. Returns about how long they'll take.
-double plan_plain_pairs(PairedResults& results, PlainPairScope scope);
+double plan_plain_pairs(PairedResults& results, PlainPairScope scope, std::size_t cores);
 
 // Takes pairs of these benchmarks until they're decided again.
 using MeasureFurther = std::function<void(std::vector<PairedState*>)>;

@@ -17,6 +17,9 @@ namespace {
 // One argument names all benchmarks of a process, and Linux limits it to 128 KiB.
 constexpr std::size_t max_benchmarks_in_process = 500, max_name_bytes_in_process = 50'000;
 
+// Versions that run side by side share the memory's bandwidth and the last cache, so a short suite runs alone.
+constexpr double min_side_by_side_s = 3;
+
 using ListedName = std::pair<const Arm*, std::string>;
 ListedName listed_name_of(const Task& task) { return {task.base_arm, task.base.suite_name}; }
 
@@ -61,7 +64,7 @@ double seconds_in_process(const Task& task) {
 
 }  // namespace
 
-std::vector<PlainRun> plain_runs_of(const PairedResults& results, PlainPairScope scope) {
+std::vector<PlainRun> plain_runs_of(const PairedResults& results, PlainPairScope scope, std::size_t cores) {
   std::map<ListedName, std::size_t> states;
   for (std::size_t i = 0; i < results.states.size(); ++i)
     states.emplace(listed_name_of(results.states[i].measured.task), i);
@@ -102,6 +105,7 @@ std::vector<PlainRun> plain_runs_of(const PairedResults& results, PlainPairScope
                              .plain = {.task = as_plain_pair(std::move(task), run.order)}});
       run.ends_s.push_back(spent_s);
     }
+    run.order->runs_side_by_side = cores > 1 && run.order->is_single_threaded && spent_s >= min_side_by_side_s;
     if (is_needed) runs.push_back(std::move(run));
   }
   return runs;

@@ -24,7 +24,8 @@ struct PlainRun {
   std::vector<double> ends_s = {};  // about when a process has finished each of the watched benchmarks
 };
 
-// Returns the runs that have a benchmark that lacks its plain pair, or one that only a trial has excused.
-std::vector<PlainRun> plain_runs_of(const PairedResults& results, PlainPairScope scope);
+// Returns the runs that have a benchmark that lacks its plain pair, or one that only a trial has excused. The
+// session has so many `cores` to itself.
+std::vector<PlainRun> plain_runs_of(const PairedResults& results, PlainPairScope scope, std::size_t cores);
 
 }  // namespace harness

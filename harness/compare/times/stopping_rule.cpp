@@ -120,7 +120,7 @@ PairedResults compare_by_rule(std::vector<Task> tasks, const ComparisonContext& 
   Tools& tools = context.tools;
   PairedResults results = calibrate_benchmarks(std::move(tasks), limit.for_calibration_s(), tools, context.random);
   plan_runs(results.all(), limit.left_s());
-  const double plain_pairs_s = plan_plain_pairs(results, scope);
+  const double plain_pairs_s = plan_plain_pairs(results, scope, context.tools.launcher.places().size());
   LaunchBuffer buffer(tools.store);
   const PairEvent on_progress = [&](const PairedTask& task, std::span<const Launch> pair, double done, double left_s) {
     buffer.add(context.session.id(), pair);
