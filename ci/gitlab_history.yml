@@ -1,10 +1,9 @@
-# A history for `swarmperf trend` on GitLab: every push to the default branch adds its commit, and publishes the report
-# with Pages, which replaces the project's site. Include it next to the job `performance` that `swarmperf init` wrote.
-# The results are added to the branch swarmperf-history. That needs an access token with the scope write_repository in the
-# variable SWARMPERF_TOKEN. Protect it, and limit it to the environment swarmperf-history, so that no other job gets it.
+# A history for `swarmperf trend` on GitLab: every push to the default branch adds its commit. `swarmperf init` writes these jobs
+# after the job `performance`. The results are added to the branch swarmperf-history. For that, allow the job's token to push
+# (Settings, CI/CD, Job token permissions), or put an access token with the scope write_repository into the variable
+# SWARMPERF_TOKEN. Protect it, and limit it to the environment swarmperf-history, so that no other job gets it.
 performance history:
   extends: performance
-  pages: true # Remove this line if the project has a site of its own. It needs GitLab 17.6.
   stage: .post # No deployment waits for this job, or is skipped because of it.
   # With needs, it doesn't wait for earlier stages, where a deployment may wait for approval. Add what your job `performance` needs.
   needs: [{job: swarmperf, optional: true}]
@@ -80,7 +79,7 @@ save performance history:
     - |
       results=$CI_PROJECT_DIR/swarmperf-results branch=$(mktemp -d) COMMIT=$CI_COMMIT_SHA
       [ -n "$(ls -A "$results" 2> /dev/null)" ] || exit 0
-      ADDRESS=$CI_SERVER_PROTOCOL://swarmperf:${SWARMPERF_TOKEN:?needs a token, see the top of this file}@$CI_SERVER_FQDN/$CI_PROJECT_PATH.git
+      ADDRESS=$CI_SERVER_PROTOCOL://gitlab-ci-token:${SWARMPERF_TOKEN:-$CI_JOB_TOKEN}@$CI_SERVER_FQDN/$CI_PROJECT_PATH.git
       apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
       git init --quiet --initial-branch=swarmperf-history "$branch"
       git -C "$branch" remote add origin "$ADDRESS"
@@ -96,4 +95,22 @@ save performance history:
         if git -C "$branch" push --quiet origin swarmperf-history; then exit 0; fi
         sleep "$attempt"
       done
+      echo "The results couldn't be pushed. Allow the job's token to push, or set the variable SWARMPERF_TOKEN."
       exit 1
+
+# This replaces the project's site. It needs GitLab 17.6.
+publish performance history:
+  image: debian:12
+  stage: .post
+  needs: [performance history]
+  pages: true
+  allow_failure: true
+  rules:
+    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH && $SWARMPERF_PAGES == "true"
+  inherit:
+    default: [tags]
+  variables:
+    GIT_STRATEGY: none
+  script: ["true"]
+  artifacts:
+    paths: [public/]

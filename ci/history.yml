@@ -1,7 +1,7 @@
-# A history for `swarmperf trend`: every push to the default branch adds its commit. Copy to
-# .github/workflows/performance_history.yml, with ARCHIVE and SHA256 of your performance.yml.
+# A history for `swarmperf trend`: every push to the default branch adds its commit. `swarmperf init` writes this file
+# to .github/workflows/performance_history.yml, and fills in the values that are empty here.
 # The results are added to the branch swarmperf-history, where `swarmperf trend` finds them after a `git fetch`.
-# Only the builds are kept in a cache. If rules protect all branches, exempt that one: docs/trend.md.
+# The builds are kept in a cache, which pull requests read. If rules protect all branches, exempt that one: docs/trend.md.
 name: performance history
 on: push
 permissions:
@@ -18,6 +18,10 @@ jobs:
     if: github.ref_name == github.event.repository.default_branch
     runs-on: ubuntu-latest
     timeout-minutes: 60
+    defaults:
+      run:
+        shell: bash
+        working-directory: .
     outputs:
       page: page-${{ github.run_attempt }}
     env:
@@ -48,8 +52,14 @@ jobs:
           dirname "$(find "$RUNNER_TEMP/swarmperf" -path '*/bin/swarmperf')" >> "$GITHUB_PATH"
       - name: install what the build needs
         run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends g++ cmake ninja-build lld
-      # Earlier versions of this job kept the database in a cache. It's read until its results are in the branch.
-      - id: branch
+      - name: compile with ccache
+        run: |
+          sudo apt-get install --yes --no-install-recommends ccache
+          echo /usr/lib/ccache >> "$GITHUB_PATH"
+          # An object that was compiled with -march=native only fits the same kind of processor.
+          processor=$(grep --max-count=1 --extended-regexp '^(flags|Features)' /proc/cpuinfo | sha256sum | head -c 16)
+          printf '%s\n' "CCACHE_DIR=$HOME/.cache/swarmperf/ccache" CCACHE_MAXSIZE=1G "CCACHE_NAMESPACE=$processor" >> "$GITHUB_ENV"
+      - id: branch # Earlier versions of this job kept the database in a cache. It's read until its results are in the branch.
         run: git cat-file -e origin/swarmperf-history:carried-over || echo 'lacks_cache=true' >> "$GITHUB_OUTPUT"
       - uses: actions/cache/restore@v5
         id: database

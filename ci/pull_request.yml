@@ -24,7 +24,6 @@ jobs:
           submodules: recursive
           persist-credentials: false
       - name: fetch the files in Git LFS
-        if: github.event_name != 'push'
         env:
           TARGET: ${{ github.event.merge_group.base_sha || format('origin/{0}', github.base_ref) }}
           TOKEN: ${{ github.token }} # only this step has it, before any code of the project runs
@@ -45,6 +44,19 @@ jobs:
           dirname "$(find "$RUNNER_TEMP/swarmperf" -path '*/bin/swarmperf')" >> "$GITHUB_PATH"
       - name: install what the build needs
         run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends g++ cmake ninja-build lld
+      - name: compile with ccache
+        run: |
+          sudo apt-get install --yes --no-install-recommends ccache
+          echo /usr/lib/ccache >> "$GITHUB_PATH"
+          # An object that was compiled with -march=native only fits the same kind of processor.
+          processor=$(grep --max-count=1 --extended-regexp '^(flags|Features)' /proc/cpuinfo | sha256sum | head -c 16)
+          printf '%s\n' "CCACHE_DIR=$HOME/.cache/swarmperf/ccache" CCACHE_MAXSIZE=1G "CCACHE_NAMESPACE=$processor" >> "$GITHUB_ENV"
+      - name: restore the builds of the default branch # Only performance_history.yml saves them.
+        uses: actions/cache/restore@v5
+        with:
+          path: ~/.cache/swarmperf
+          key: swarmperf-builds-none # A key that begins a saved one would match it, instead of the newest.
+          restore-keys: swarmperf-builds-
       - name: gate
         timeout-minutes: 45 # This leaves time to upload its comment.
         run: swarmperf gate --ci performance

@@ -1,5 +1,5 @@
       # Building swarmperf takes about ten minutes. Later jobs have it from the cache: a pull request finds there what it built
-      # itself, and what a push to the default branch did. GitHub removes a cache that isn't used for a week.
+      # itself, and what the history's job did. GitHub removes a cache that isn't used for a week.
       - uses: actions/cache/restore@v5
         id: built
         with:

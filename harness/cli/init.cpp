@@ -276,8 +276,9 @@ void write_job(Ci ci, const JobFile& file, const Here& place, const Origin& orig
   fs::create_directories(path.parent_path(), in_the_way);
   const std::string others =
       ci == Ci::gitlab && file.path != ".gitlab-ci.yml" ? gitlab_config_with_includes(place.root) : "";
-  write_file(path, job_text(ci, {file.name, place.inside, origin.release, recipe.preparation, stage_for_new_job(others),
-                                 origin.sources, uses_lfs(place.root)}));
+  const Job job = {file.name,      place.inside,        origin.release, recipe.preparation, stage_for_new_job(others),
+                   origin.sources, uses_lfs(place.root)};
+  write_file(path, job_text(ci, job));
   const auto shown = [&](const std::string& name) {
     return place.inside.empty() ? name : (fs::path(place.root) / name).lexically_relative(fs::current_path()).string();
   };
@@ -286,6 +287,11 @@ void write_job(Ci ci, const JobFile& file, const Here& place, const Origin& orig
     const fs::path comment = fs::path(place.root) / comment_workflow_path;
     write_file(comment, comment_workflow_text(whole_file(comment).value_or(""), file.name, replaces));
     written.files.push_back(shown(comment_workflow_path));
+  }
+  const fs::path history = fs::path(place.root) / history_workflow_path;
+  if (ci == Ci::github && keeps_history(job) && (replaces || !fs::exists(history))) {
+    write_file(history, history_workflow_text(job));
+    written.files.push_back(shown(history_workflow_path));
   }
   if (ci == Ci::gitlab && file.path != ".gitlab-ci.yml") {
     const std::string whole = place.root + "/.gitlab-ci.yml", text = whole_file(whole).value_or("");

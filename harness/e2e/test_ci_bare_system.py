@@ -21,7 +21,8 @@ HOME = "/srv"
 INSTALL = "apt-get update && apt-get install --yes --no-install-recommends"
 CERTIFICATES = "/etc/ssl/certs/ca-certificates.crt"  # pip and uv have lists of their own, which lack a company's proxy.
 RUNNER = {"HOME": HOME, "RUNNER_TEMP": HOME, "GITHUB_WORKSPACE": f"{HOME}/checkout", "GITHUB_PATH": f"{HOME}/path", "GITHUB_STEP_SUMMARY": f"{HOME}/summary",
-          "GITHUB_SERVER_URL": "https://example.org", "GITHUB_REPOSITORY": "a/b", "CI": "true", "PIP_CERT": CERTIFICATES, "SSL_CERT_FILE": CERTIFICATES}
+          "GITHUB_SERVER_URL": "https://example.org", "GITHUB_REPOSITORY": "a/b", "GITHUB_ENV": "/dev/null", "CI": "true",
+          "PIP_CERT": CERTIFICATES, "SSL_CERT_FILE": CERTIFICATES}
 NOISE = {"W120", "W121", "W124", "W126", "W127"}  # These warnings depend on the times, and not on what's installed.
 
 CPP = {"work.h": SPLIT_H, "bench.cpp": BENCH_CPP,
@@ -62,7 +63,7 @@ def run_job(system: Path, steps: list[dict[str, Any]]) -> None:
             shutil.copytree(subprocess.check_output(["go", "env", "GOROOT"], text=True).strip(), system / "usr/local/go")
         elif action == "actions/setup-python":
             inside(system, "sh", "-c", f"{INSTALL} python3-venv")
-        elif action not in ("actions/checkout", "actions/upload-artifact"):
+        elif action not in ("actions/checkout", "actions/cache/restore", "actions/upload-artifact"):
             variables = RUNNER | step.get("env", {}) | {"GITHUB_BASE_REF": "main", "PATH": ":".join(reversed(path.read_text().split()))}
             inside(system, "setpriv", "--reuid=somebody", "--regid=somebody", "--init-groups", "env", f"--chdir={HOME}/checkout",
                    *map("=".join, variables.items()), "bash", "-eo", "pipefail", "-c", step["run"], wrapper=wrapper, code=int(step["name"] == "gate"))

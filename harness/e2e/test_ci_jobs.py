@@ -66,7 +66,7 @@ def test_github_workflows_pass_actionlint(theirs, actionlint, origin):
     assert theirs.call("init", *origin, folder=part).code == 0
     written = sorted((theirs.folder / ".github/workflows").iterdir())
     ours = [path for folder in ("ci", ".github/workflows") for path in (ROOT / folder).glob("*.yml") if "gitlab" not in path.name]
-    assert len(written) == 3 and len(ours) >= 8
+    assert len(written) == 4 and len(ours) >= 8
     proc = subprocess.run([actionlint, *written, *ours], capture_output=True, text=True)
     assert proc.returncode == 0, proc.stdout + proc.stderr
 
@@ -99,10 +99,9 @@ def test_a_sharded_gate_on_gitlab(theirs, gitlab, way):
 
 def test_the_history_job_on_gitlab_installs_what_the_gate_does(theirs, gitlab):
     on_gitlab(theirs)
-    main = theirs.folder / ".gitlab-ci.yml"
-    main.write_text(main.read_text() + (ROOT / "ci/gitlab_history.yml").read_text())
     jobs = gitlab(theirs)
     history = jobs["performance history"]
+    assert "pages" not in history and "$SWARMPERF_PAGES" in str(jobs["publish performance history"]["rules"]), "nobody's site is replaced unasked"
     assert history["before_script"] == jobs["performance"]["before_script"]
     assert [(need["job"], need["optional"]) for need in history["needs"]] == [("swarmperf", True)], "otherwise it waits for a deployment's approval"
     assert "swarmperf backfill" in str(history["script"]) and history["artifacts"]["paths"] == ["public/", "swarmperf-results/"]
@@ -155,15 +154,19 @@ def commit_slowdown(project):
 
 def run_steps(job, folder, environment, cached):
     """Runs a job's steps as GitHub does. Returns the step that failed, its exit code, and its output."""
-    conditions = {"steps.built.outputs.cache-hit != 'true'": not cached, "github.event_name != 'push'": True}
-    path = folder.parent / "path"
+    conditions = {"steps.built.outputs.cache-hit != 'true'": not cached}
+    path, variables = folder.parent / "path", folder.parent / "variables"
+    for file in path, variables:
+        file.write_text("")
     for step in job["steps"]:
         if "run" not in step or not conditions.get(step.get("if"), True):
             continue
-        added = path.read_text().splitlines() if path.exists() else []
         own = {name: "origin/main" if value.startswith("${{") else value for name, value in step.get("env", {}).items()}
+        added = dict(line.split("=", 1) for line in variables.read_text().splitlines())
+        files = {"PATH": ":".join([*reversed(path.read_text().splitlines()), environment["PATH"]]), "GITHUB_PATH": str(path),
+                 "GITHUB_ENV": str(variables), "GITHUB_OUTPUT": os.devnull}
         proc = subprocess.run(["bash", "--noprofile", "--norc", "-eo", "pipefail", "-c", step["run"]], cwd=folder, capture_output=True, text=True,
-                              env=environment | own | {"PATH": ":".join([*added, environment["PATH"]]), "GITHUB_PATH": str(path)})
+                              env=environment | added | own | files)
         if proc.returncode != 0:
             return step["name"], proc.returncode, proc.stdout + proc.stderr
     return "", 0, ""
@@ -184,6 +187,47 @@ def test_the_github_steps_give_a_verdict(runner, tmp_path, origin):
                                             "GITHUB_BASE_REF": "main"}
         assert run_steps(job, runner.folder, environment, cached)[:2] == ("gate", 1)
         assert "first" in (runner.folder / "performance/comment.md").read_text()
+
+
+@pytest.mark.skipif(not os.path.isdir("/usr/lib/ccache"), reason="not installed: ccache")
+def test_a_pull_request_compiles_only_what_it_changed_since_the_history_job(runner, tmp_path):
+    yaml = pytest.importorskip("yaml")
+    runner.git("rm", "-qr", ".")
+    parts = {f"{name}.cpp": f"int {name}(int n) {{ volatile int sum = 0; while (n--) sum = sum + n; return sum; }}\n" for name in ("one", "two", "three")}
+    main = "#include <benchmark/benchmark.h>\nint one(int), two(int), three(int);\n" \
+           "void all(benchmark::State& s) { for (auto _ : s) one(999), two(9), three(9); }\nBENCHMARK(all);\nBENCHMARK_MAIN();\n"
+    cmake = (f"cmake_minimum_required(VERSION 3.20)\nproject(a CXX)\nfind_package(benchmark)\nadd_executable(speed speed.cpp {' '.join(parts)})\n"
+             "target_link_libraries(speed benchmark::benchmark)\n")
+    runner.write(**parts, **{"speed.cpp": main, "CMakeLists.txt": cmake})
+    runner.commit("Begin")
+    result = runner.call("init", *runner.origins["release"])
+    assert result.code == 0, result.err
+    runner.git("update-ref", "refs/remotes/origin/main", runner.commit("Measure"))
+    cache, saved, log = tmp_path / "home/.cache/swarmperf", tmp_path / "saved", tmp_path / "compiled"
+    environment = {name: value for name, value in runner.environment.items() if not name.startswith(("CCACHE_", "SWARMPERF_CACHE", "XDG_"))} | {
+        "RUNNER_TEMP": str(tmp_path), "GITHUB_STEP_SUMMARY": os.devnull, "GITHUB_WORKSPACE": str(runner.folder), "CCACHE_STATSLOG": str(log),
+        "GITHUB_SERVER_URL": "https://example.org", "GITHUB_REPOSITORY": "a/b", "SWARMPERF_DB": str(tmp_path / "job.db")}
+
+    def run_job(file, name, **variables):
+        """Returns the step that failed, the project's files that were really compiled, and whether the job saves the cache."""
+        job = yaml.safe_load((runner.folder / ".github/workflows" / file).read_text())["jobs"][name]
+        uses = [step["uses"].partition("@")[0] for step in job["steps"] if step.get("with", {}).get("path") == "~/.cache/swarmperf"]
+        subprocess.run(["rm", "-rf", cache, log, tmp_path / "job.db"], check=True)
+        cache.parent.mkdir(exist_ok=True)
+        if saved.exists() and "actions/cache/restore" in uses:
+            subprocess.run(["cp", "-a", saved, cache], check=True)
+        step, _, output = run_steps(job, runner.folder, environment | variables, False)
+        print(output)
+        compiled = {os.path.basename(entry.split()[0]) for entry in log.read_text().split("# ")[1:] if "cache_miss" in entry.split()}
+        return step, compiled & {"speed.cpp", *parts}, "actions/cache/save" in uses
+
+    assert run_job("performance_history.yml", "history") == ("", {"speed.cpp", *parts}, True)
+    cache.rename(saved)
+    for file, factor, failing in ("one.cpp", "3 * n", "gate"), ("two.cpp", "n + 0 * sum", ""):
+        runner.git("switch", "-q", "-c", file, "origin/main")
+        runner.write(**{file: parts[file].replace("while (n--)", f"for (n = {factor}; n--;)")})
+        runner.commit("Change")
+        assert run_job("performance.yml", "gate", GITHUB_BASE_REF="main") == (failing, {file}, False)
 
 
 @pytest.mark.parametrize("origin", ["release", "sources"])

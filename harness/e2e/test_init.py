@@ -328,6 +328,7 @@ def test_without_an_address_there_is_no_job_until_one_is_given(theirs, tmp_path)
     assert job_only.code == 0 and "no benchmark" not in job_only.out, job_only.err
     assert config_of(theirs.folder) == before and f"file://{archive}" in job.read_text()
     assert job.with_name("performance_comment.yml").read_text() == (ROOT / "ci/comment.yml").read_text()
+    assert f"file://{archive}" in job.with_name("performance_history.yml").read_text()
     built = theirs.call("init", "--only-ci", "--force", "--sources", "https://example.org/swarmperf.git#0123456789abcdef")
     assert built.code == 0 and "the CI builds swarmperf from https://example.org/swarmperf.git once" in built.out, built.err
     assert "swarmperf.git" in job.read_text() and "ARCHIVE" not in job.read_text()
@@ -375,3 +376,11 @@ def test_a_clone_of_one_merge_request_is_enough(project, tmp_path, step):
     proc = subprocess.run(["bash", "-e", "-c", step()], cwd=clone, env=environment, capture_output=True, text=True)
     assert proc.returncode == 0, proc.stdout + proc.stderr
     assert "1 same" in proc.stdout
+
+
+@pytest.mark.extended
+def test_a_macro_that_only_resembles_catch2s_makes_no_catch2_suite(theirs):
+    program = '#include <stdio.h>\n#define MY_BENCHMARK(name) printf("%s: 12 ms\\n", name)\nint main() { MY_BENCHMARK("layout"); }\n'
+    add(theirs, {"CMakeLists.txt": "cmake_minimum_required(VERSION 3.20)\nproject(demo C)\nadd_executable(benchmark bench.c)\n", "bench.c": program})
+    result = theirs.call("init", "--no-ci")
+    assert result.code == 0 and 'kind = "catch2"' not in config_of(theirs.folder), result.out + result.err

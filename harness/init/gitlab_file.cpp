@@ -19,7 +19,9 @@ constexpr const char* gitlab_ci_file = ".gitlab-ci.yml";
 struct YamlSection {
   std::string key, text;  // a comment has no key
 
-  bool is_ours() const { return key == performance_job_key || key == swarmperf_build_job; }
+  bool is_ours() const {
+    return key == performance_job_key || key == swarmperf_build_job || key.contains("performance history");
+  }
 };
 
 constexpr std::string_view yaml_padding = " \t\r\n\"'";

@@ -8,10 +8,10 @@ namespace setup {
 
 // Returns the text of the job `performance`, or "" if there is none.
 std::string performance_job_in(const std::string& text);
-// Returns the text without the job `performance` and the job that builds swarmperf for it.
+// Returns the text without the job `performance` and the other jobs that init writes.
 std::string without_performance_job(const std::string& text);
 
-// Returns whether the text has anything other than comments and the two jobs that init writes.
+// Returns whether the text has anything other than comments and the jobs that init writes.
 bool has_other_content(const std::string& text);
 
 // Returns the text of the repository's .gitlab-ci.yml, followed by the text of the local files that it includes.

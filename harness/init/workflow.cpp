@@ -79,18 +79,6 @@ void insert_stage(std::string& text, const std::string& stage) {
   if (!stage.empty()) replace_in_template(text, "\n  image: ", "\n  stage: " + yaml_string(stage) + "\n  image: ");
 }
 
-// Pull requests only get their own caches, and those of their target and the default branch.
-std::string default_branches() {
-  const ShellResult head = git("symbolic-ref --short refs/remotes/origin/HEAD", "");
-  const bool has_usual =
-      git("for-each-ref refs/heads/main refs/heads/master 'refs/remotes/*/main' 'refs/remotes/*/master'", "").output !=
-      "";
-  const std::string branch = head.exit == 0 ? head.output.substr(head.output.find('/') + 1)
-                             : has_usual    ? ""
-                                            : git("branch --show-current", "").output;
-  return branch.empty() || branch == "main" || branch == "master" ? "main, master" : yaml_string(branch);
-}
-
 // Changes the finished text of a job so that it builds swarmperf instead of downloading it.
 void insert_source_build(std::string& text, Ci ci, const Job& job) {
   std::string build_job = ci == Ci::github ? pull_request_sources : gitlab_sources;
@@ -108,12 +96,28 @@ void insert_source_build(std::string& text, Ci ci, const Job& job) {
   }
   replace_in_template(build_job, "key: swarmperf-COMMIT", key);  // it appears twice: to restore and to save
   replace_template_lines(text, "      - name: install swarmperf", "      - ", build_job);
-  replace_in_template(
-      text, "\non: [pull_request, merge_group]\n",
-      "\non:\n  pull_request:\n  merge_group:\n  push: # builds swarmperf, and measures nothing\n    branches: [" +
-          default_branches() + "]\n");
-  replace_in_template(text, "cancel-in-progress: true", "cancel-in-progress: ${{ github.event_name != 'push' }}");
-  replace_in_template(text, "      - name: gate\n", "      - name: gate\n        if: github.event_name != 'push'\n");
+}
+
+void insert_origin(std::string& text, Ci ci, const Job& job) {
+  if (job.release.archive.empty()) return insert_source_build(text, ci, job);
+  replace_in_template(text, "ARCHIVE: \"\"", "ARCHIVE: " + yaml_string(job.release.archive));
+  replace_in_template(text, "SHA256: \"\"", "SHA256: " + yaml_string(job.release.sha256));
+  if (ci == Ci::github && job.release.archive.ends_with("-aarch64.tar.xz"))
+    replace_in_template(text, "runs-on: ubuntu-latest", "runs-on: ubuntu-24.04-arm");
+}
+
+// Fills in what the gate's job and the history's have in common. Only equal tools let one use the other's builds.
+std::string with_installation(std::string text, Ci ci, const Job& job) {
+  Preparation preparation = job.preparation;
+  // GitLab leaves the job's token in the clone, so Git LFS can fetch the files of each commit that's checked out.
+  if (ci == Ci::gitlab && job.uses_lfs) preparation.packages.emplace_back("git-lfs");
+  if (ci == Ci::github && !job.uses_lfs) replace_template_lines(text, "      - name: fetch the files", "      - ", "");
+  const bool needs_ccache = keeps_history(job) && std::ranges::contains(preparation.packages, "g++");
+  if (ci == Ci::github && !needs_ccache)
+    replace_template_lines(text, "      - name: compile with ccache", "      - ", "");
+  insert_preparation(text, ci, preparation);
+  if (!job.folder.empty()) replace_in_template(text, project_folder_line(ci, ""), project_folder_line(ci, job.folder));
+  return text;
 }
 
 }  // namespace
@@ -174,19 +178,13 @@ std::string with_include(std::string text, const std::string& path) {
 }
 
 std::string job_text(Ci ci, const Job& job) {
-  std::string text = ci == Ci::github ? pull_request_workflow : gitlab_job;
-  Preparation preparation = job.preparation;
-  // GitLab leaves the job's token in the clone, so Git LFS can fetch the files of each commit that's checked out.
-  if (ci == Ci::gitlab && job.uses_lfs) preparation.packages.emplace_back("git-lfs");
-  if (ci == Ci::github && !job.uses_lfs) replace_template_lines(text, "      - name: fetch the files", "      - ", "");
-  insert_preparation(text, ci, preparation);
+  std::string text = with_installation(ci == Ci::github ? pull_request_workflow : gitlab_job, ci, job);
   if (job.name != Job().name) {
     if (ci == Ci::github) replace_in_template(text, "\nname: performance\n", "\nname: " + yaml_string(job.name) + "\n");
     if (ci == Ci::gitlab) replace_in_template(text, "\nperformance:\n", "\n" + yaml_string(job.name) + ":\n");
   }
   if (ci == Ci::gitlab) insert_stage(text, job.stage);
   if (!job.folder.empty()) {
-    replace_in_template(text, project_folder_line(ci, ""), project_folder_line(ci, job.folder));
     if (ci == Ci::github) {
       replace_in_template(text, "path: performance/", "path: " + yaml_string(job.folder + "/performance/"));
     } else {
@@ -195,14 +193,15 @@ std::string job_text(Ci ci, const Job& job) {
                           "junit: " + yaml_string(job.folder + "/performance/junit.xml"));
     }
   }
-  if (job.release.archive.empty()) {
-    insert_source_build(text, ci, job);
-  } else {
-    replace_in_template(text, "ARCHIVE: \"\"", "ARCHIVE: " + yaml_string(job.release.archive));
-    replace_in_template(text, "SHA256: \"\"", "SHA256: " + yaml_string(job.release.sha256));
-    if (ci == Ci::github && job.release.archive.ends_with("-aarch64.tar.xz"))
-      replace_in_template(text, "runs-on: ubuntu-latest", "runs-on: ubuntu-24.04-arm");
-  }
+  if (ci == Ci::github && !keeps_history(job))
+    replace_template_lines(text, "      - name: restore the builds", "      - ", "");
+  insert_origin(text, ci, job);
+  return ci == Ci::gitlab && keeps_history(job) ? text + "\n" + gitlab_history_jobs : text;
+}
+
+std::string history_workflow_text(const Job& job) {
+  std::string text = with_installation(history_workflow, Ci::github, job);
+  insert_origin(text, Ci::github, job);
   return text;
 }
 

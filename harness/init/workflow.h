@@ -13,6 +13,8 @@ namespace setup {
 extern const char* const pull_request_workflow;
 extern const char* const comment_workflow;
 extern const char* const gitlab_job;
+extern const char* const history_workflow;
+extern const char* const gitlab_history_jobs;
 extern const char* const pull_request_sources;
 extern const char* const gitlab_sources;
 
@@ -42,7 +44,13 @@ struct JobFile {
 };
 JobFile file_of_job(Ci ci, const std::string& root, const std::string& folder);
 
+// On GitLab, the text includes the jobs that keep the history.
 std::string job_text(Ci ci, const Job& job);
+
+// A repository has one branch for results, so only its first project gets a history.
+inline bool keeps_history(const Job& job) { return job.name == Job().name; }
+inline constexpr const char* history_workflow_path = ".github/workflows/performance_history.yml";
+std::string history_workflow_text(const Job& job);
 
 inline constexpr const char* comment_workflow_path = ".github/workflows/performance_comment.yml";
 

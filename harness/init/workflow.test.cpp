@@ -40,6 +40,21 @@ TEST(JobText, WithoutAReleaseTheSourcesAreBuiltAndCached) {
   }
 }
 
+TEST(JobText, TheHistoryInstallsWhatTheGateDoesAndOnlyItSavesTheBuilds) {
+  const Job job = {
+      .folder = "lib", .preparation = {.packages = {"g++", "libbenchmark-dev"}}, .sources = {address, commit}};
+  const std::string gate = job_text(Ci::github, job), history = history_workflow_text(job);
+  for (const std::string& part :
+       {key, std::string("working-directory: \"lib\""), std::string("g++ libbenchmark-dev\n"),
+        std::string("echo /usr/lib/ccache"), std::string("restore-keys: swarmperf-builds-")}) {
+    EXPECT_GE(count_occurrences(gate, part), 1u) << part;
+    EXPECT_EQ(count_occurrences(history, part), count_occurrences(gate, part)) << part;
+  }
+  EXPECT_EQ(count_occurrences(gate, "key: swarmperf-builds-${{"), 0u);
+  EXPECT_EQ(count_occurrences(history, "key: swarmperf-builds-${{"), 1u);
+  EXPECT_EQ(count_occurrences(history_workflow_text({.sources = {address, commit}}), "ccache"), 0u);
+}
+
 TEST(JobText, OnGitlabBothJobsHaveAStageThatTheProjectHas) {
   const std::string text = job_text(Ci::gitlab, {.stage = "check", .sources = {address, commit}});
   EXPECT_EQ(count_occurrences(text, "\n  stage: \"check\"\n"), 2u);
