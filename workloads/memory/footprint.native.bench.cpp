@@ -10,14 +10,13 @@ namespace {
 
 SystemOptions footprint_system() { return {.workers = 1, .agents = 512, .caller_works = true}; }
 
-// The figure is what the process grew by until eight agents had answered, plus all that they took from malloc. Pages
-// that were touched are in both, so it errs on the high side.
+// The figure is what the process grew by until eight agents had answered.
 std::unique_ptr<bench::Work> memory_at_start(const bench::Params&) {
   constexpr std::size_t agents = 8;
-  const double before = resident_bytes() + allocated_bytes();
+  const double before = resident_bytes();
   const auto crew = std::make_shared<Crew>(footprint_system(), agents);
   crew->ask(agents);
-  const double bytes = resident_bytes() + allocated_bytes() - before;
+  const double bytes = resident_bytes() - before;
   return bench::op([crew] { return crew->ask(agents); })
       .metric("memory_bytes", [bytes] { return bytes; })
       .expect([](std::size_t right) { return right == agents ? "" : "an answer was wrong"; });
@@ -58,6 +57,7 @@ std::unique_ptr<bench::Work> memory_growth(const bench::Params&) {
 }
 
 BENCH({.name = "memory/start",
+       .version = 2,
        .tags = {"untimed"},
        .metrics = {{.name = "memory_bytes", .unit = "B", .kind = bench::Kind::bytes, .least_change = 2e6}},
        .make = memory_at_start});

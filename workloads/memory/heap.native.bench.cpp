@@ -1,5 +1,8 @@
 // The patterns of memory/pool, through an agent's heap(), with its quota. With impl=malloc, the same agent calls
-// malloc. What a heap holds is read from malloc's accounts.
+// malloc. Its live share is that of the process's resident growth.
+#include <malloc.h>
+
+#include <cstring>
 #include <functional>
 #include <memory_resource>
 
@@ -7,6 +10,7 @@
 #include "kernels/memory/growth.cases.h"
 #include "kernels/memory/pool.cases.h"
 #include "workloads/allocated_bytes.h"
+#include "workloads/peak_memory.h"
 #include "workloads/runtime/agents/system.h"
 
 namespace workloads::agents {
@@ -18,6 +22,14 @@ struct AgentHeapBlocks {
   void free(char* block, std::size_t bytes) const { heap->deallocate(block, bytes); }
   static double held_bytes() { return allocated_bytes(); }
   std::pmr::memory_resource* heap;
+};
+
+// Only pages that were written are resident.
+struct FilledHeapBlocks : AgentHeapBlocks {
+  using AgentHeapBlocks::AgentHeapBlocks;
+  char* allocate(std::size_t bytes) const {
+    return static_cast<char*>(std::memset(AgentHeapBlocks::allocate(bytes), 1, bytes));
+  }
 };
 
 struct AgentMallocBlocks : cases::MallocBlocks {
@@ -54,12 +66,13 @@ class AllocatingAgent {
 };
 
 double mean_live_share(const cases::BlockPattern& pattern) {
-  constexpr int operations = 64;
-  AllocatingAgent<AgentHeapBlocks> agent(pattern);
-  const double initial_bytes = allocated_bytes();
+  constexpr int operations = 16;
+  malloc_trim(0);  // What earlier work has freed would otherwise be used again without any growth.
+  const double initial_bytes = resident_bytes();
+  AllocatingAgent<FilledHeapBlocks> agent(pattern);
   double sum = 0;
   for (int i = -operations; i < operations && agent.replace_blocks(); ++i) {
-    if (i >= 0) sum += double(agent.live_bytes()) / (allocated_bytes() - initial_bytes);
+    if (i >= 0) sum += double(agent.live_bytes()) / (resident_bytes() - initial_bytes);
   }
   return sum / operations;
 }
@@ -76,13 +89,18 @@ auto heap_operation(const cases::BlockPattern& pattern, int warm_ups = 0) {
 }
 
 BENCH({.name = "memory/heap/mixed",
-       .metrics = {{.name = "live_share", .unit = "1", .better = bench::Better::more, .kind = bench::Kind::share}},
+       .version = 2,
+       .metrics = {{.name = "live_share",
+                    .unit = "1",
+                    .better = bench::Better::more,
+                    .kind = bench::Kind::share,
+                    .least_change = 0.05}},
        .make = [](const bench::Params&) {
          return heap_operation<AgentHeapBlocks>(cases::mixed_blocks()).metric("live_share", [] {
            return mean_live_share(cases::mixed_blocks());
          });
        }});
-BENCH({.name = "memory/heap/mixed", .impl = "malloc", .make = [](const bench::Params&) {
+BENCH({.name = "memory/heap/mixed", .version = 2, .impl = "malloc", .make = [](const bench::Params&) {
          // malloc is much slower until it has touched its pages, which would flatter the heap.
          return heap_operation<AgentMallocBlocks>(cases::mixed_blocks(), 4000);
        }});

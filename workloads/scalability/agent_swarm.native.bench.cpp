@@ -6,7 +6,9 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <deque>
 #include <numeric>
+#include <thread>
 
 #include "workloads/allocated_bytes.h"
 #include "workloads/runtime/scheduler/coordinator.h"
@@ -105,10 +107,26 @@ double efficiency(AgentSwarm& swarm, SwarmShape shape, std::uint64_t tasks, std:
   return speedup / std::min(usable_cores(), double(shape.agents));
 }
 
+// Returns the efficiency of as many independent loops as there are cores, which is the most that this host allows.
+double efficiency_of_loops(const SwarmShape& shape, std::uint64_t tasks) {
+  std::deque<SwarmJobs> loops;
+  while (double(loops.size()) < usable_cores()) loops.emplace_back(shape);
+  const auto run_all = [&] {
+    std::vector<std::jthread> threads;
+    threads.reserve(loops.size());
+    for (SwarmJobs& jobs : loops) threads.emplace_back([&jobs, tasks] { jobs.run_serially(tasks); });
+  };
+  return median_time_ratio(
+      7, [&] { loops[0].run_serially(tasks); }, run_all);
+}
+
 bool is_main_line(const SwarmShape& s) { return s.pattern == Pattern::ring && s.weight == TaskWeight::medium; }
 bool has_overhead(const SwarmShape& s) { return is_main_line(s) && s.workers == 1; }
 bool has_efficiency(const SwarmShape& s) { return is_main_line(s) && s.workers == 0; }
-bool has_steady_efficiency(const SwarmShape& s) { return has_efficiency(s) && s.agents == 20; }
+bool is_busy_mesh(const SwarmShape& s) {
+  return s.pattern == Pattern::mesh && s.weight != TaskWeight::light && s.agents == 50 && s.workers == 0;
+}
+bool has_steady_efficiency(const SwarmShape& s) { return (has_efficiency(s) && s.agents == 20) || is_busy_mesh(s); }
 
 std::unique_ptr<bench::Work> agent_swarm_case(const SwarmShape& shape) {
   const double initial_bytes = allocated_bytes();
@@ -125,8 +143,11 @@ std::unique_ptr<bench::Work> agent_swarm_case(const SwarmShape& shape) {
     work->metrics.emplace_back("working", [=] { return speedup_over_loop(*swarm) / usable_cores(); });
     work->metrics.emplace_back("efficiency_from_rest", [=] { return efficiency(*swarm, shape, 200, 25); });
   }
+  const std::uint64_t steady_tasks = 4 * cases::swarm_tasks(shape.weight);
   if (has_steady_efficiency(shape))
-    work->metrics.emplace_back("efficiency_steady", [=] { return efficiency(*swarm, shape, 4000, 7); });
+    work->metrics.emplace_back("efficiency_steady", [=] { return efficiency(*swarm, shape, steady_tasks, 7); });
+  if (is_busy_mesh(shape))
+    work->metrics.emplace_back("efficiency_of_loops", [=] { return efficiency_of_loops(shape, steady_tasks); });
   return work;
 }
 
@@ -134,7 +155,7 @@ std::unique_ptr<bench::Work> agent_swarm_case(const SwarmShape& shape) {
 bool is_gated_cell(const SwarmShape& s) {
   if (s.weight == TaskWeight::light)
     return s.workers == 1 && s.agents == 50 && (s.pattern == Pattern::star || s.pattern == Pattern::mesh);
-  return has_overhead(s) ? s.agents == 5 || s.agents == 50 : has_steady_efficiency(s);
+  return has_overhead(s) ? s.agents == 5 || s.agents == 50 : has_steady_efficiency(s) && !is_busy_mesh(s);
 }
 
 void declare_cell(const SwarmShape& shape) {
@@ -152,6 +173,7 @@ void declare_cell(const SwarmShape& shape) {
   };
   if (has_efficiency(shape)) std::ranges::for_each(std::array{"working", "efficiency_from_rest"}, add_share);
   if (has_steady_efficiency(shape)) add_share("efficiency_steady");
+  if (is_busy_mesh(shape)) add_share("efficiency_of_loops");
   const bench::Registration registration(std::move(spec));
 }
 

@@ -1,6 +1,7 @@
 // Benchmarks starting agents. In one operation, each agent starts, answers one request with a neural network, and ends.
-// They share a network that was created beforehand. With impl=cold, each agent creates its own.
+// They share a network that was created beforehand. With impl=threads, a new thread answers each request.
 #include <cmath>
+#include <thread>
 
 #include "harness/bench/bench.h"
 #include "kernels/neural/mlp.h"
@@ -13,8 +14,7 @@ using namespace workloads::classifiers;
 
 class SpawnFixture {
  public:
-  SpawnFixture(std::size_t agents, bool shares_network)
-      : network_(shares_network ? make_network() : nullptr), queries_(agents) {
+  explicit SpawnFixture(std::size_t agents) : network_(make_network()), queries_(agents) {
     kernels::Mlp net({784, 256, 128, 10}, 1, kernels::Activation::relu, 7);
     for (std::size_t i = 0; i < agents; ++i) {
       std::vector<float> image(784);
@@ -32,6 +32,18 @@ class SpawnFixture {
     system_.send(parent_, "");
     system_.run();
     return answered_;
+  }
+
+  std::size_t query_on_new_threads() {
+    std::vector<std::jthread> threads;
+    threads.reserve(queries_.size());
+    for (ImageQuery& query : queries_) {
+      threads.emplace_back([this, &query] {
+        std::vector<float> scratch(network_->scratch_floats());
+        query.answer = classify(*network_, query.image, scratch.data());
+      });
+    }
+    return threads.size();
   }
 
   std::string problem(std::size_t answered) const {
@@ -54,7 +66,6 @@ class SpawnFixture {
   };
 
   static Agent answer_once(Context& self, Network network) {
-    if (!network) network = make_network();
     std::pmr::vector<float> scratch(network->scratch_floats(), &self.heap());
     Message image = co_await self.receive();
     self.reply(image, classify(*network, image.body(), scratch.data()));
@@ -82,20 +93,24 @@ class SpawnFixture {
   System system_{{.workers = 1, .agents = 64, .caller_works = true}};  // last, because its agents use the rest
 };
 
-std::unique_ptr<Work> spawn(const Params& p, bool shares_network) {
-  auto fixture = std::make_shared<SpawnFixture>(std::size_t(p["agents"]), shares_network);
-  return op([fixture] { return fixture->spawn_and_query(); })
+template <std::size_t (SpawnFixture::*query)()>
+std::unique_ptr<Work> spawn(const Params& p) {
+  auto fixture = std::make_shared<SpawnFixture>(std::size_t(p["agents"]));
+  return op([fixture] { return (*fixture.*query)(); })
       .items(double(p["agents"]))
       .expect([fixture](std::size_t answered) { return fixture->problem(answered); });
 }
 
-BENCH({.name = "scalability/spawn", .version = 2, .params = grid("agents", {1, 10, 50}), .make = [](const Params& p) {
-         return spawn(p, true);
-       }});
 BENCH({.name = "scalability/spawn",
-       .version = 2,
+       .version = 3,
        .params = grid("agents", {1, 10, 50}),
-       .impl = "cold",
-       .make = [](const Params& p) { return spawn(p, false); }});
+       .clock = Clock::wall,
+       .make = spawn<&SpawnFixture::spawn_and_query>});
+BENCH({.name = "scalability/spawn",
+       .version = 3,
+       .params = grid("agents", {1, 10, 50}),
+       .clock = Clock::wall,
+       .impl = "threads",
+       .make = spawn<&SpawnFixture::query_on_new_threads>});
 
 }  // namespace

@@ -1,5 +1,4 @@
-// Spawning: one operation has that many agents come, each answer its first request by its network, and go again. What
-// makes it fast is switched off in impl=cold: there every agent is made anew, memory and network.
+// Spawning: one operation has that many agents come, each answer its first request by its network, and go again.
 #include <cmath>
 
 #include "harness/bench/bench.h"
@@ -14,8 +13,7 @@ using namespace workloads::swarm;
 constexpr std::uint64_t seed = 7;
 
 struct Crowd {
-  Crowd(std::size_t agents, bool prepared)
-      : spawner(coordinator, {.seats = agents, .warm = prepared ? agents : 0, .seed = seed, .shares_model = prepared}) {
+  explicit Crowd(std::size_t agents) : spawner(coordinator, {.seats = agents, .warm = agents, .seed = seed}) {
     for (std::size_t i = 0; i < agents; ++i) {
       for (std::size_t k = 0; k < width; ++k) image.push_back(float((i * 31 + k * 17) % 97) / 97);
     }
@@ -64,18 +62,13 @@ struct Crowd {
   std::vector<Request> requests;
 };
 
-std::unique_ptr<Work> spawn(const Params& p, bool prepared) {
-  auto crowd = std::make_shared<Crowd>(std::size_t(p["agents"]), prepared);
+std::unique_ptr<Work> spawn(const Params& p) {
+  auto crowd = std::make_shared<Crowd>(std::size_t(p["agents"]));
   return op([crowd] { return crowd->come_answer_and_go(); })
       .items(double(p["agents"]))
       .expect([crowd](std::size_t came) { return crowd->problem(came); });
 }
 
-BENCH({.name = "scalability/spawn", .params = grid("agents", {1, 10, 50}), .make = [](const Params& p) {
-         return spawn(p, true);
-       }});
-BENCH({.name = "scalability/spawn", .params = grid("agents", {1, 10, 50}), .impl = "cold", .make = [](const Params& p) {
-         return spawn(p, false);
-       }});
+BENCH({.name = "scalability/spawn", .params = grid("agents", {1, 10, 50}), .make = spawn});
 
 }  // namespace

@@ -9,7 +9,8 @@ import {outcomeProblem, patterns, tasksPerOperation} from "./swarm_jobs.mjs";
 // V8 compiles on the agents' threads, and has finished after about 5,000 medium tasks.
 const warmUpOperations = {light: 3, medium: 5, heavy: 3};
 const minLatencies = {light: 10_000, medium: 10_000, heavy: 300};
-const overheadTurns = 9, burst = {tasks: 200, turns: 75}, steadyLoad = {tasks: 4000, turns: 7};
+const overheadTurns = 9, burst = {tasks: 200, turns: 75};
+const steadyLoad = (/** @type {Shape} */ {task}) => ({tasks: 4 * tasksPerOperation[task], turns: 7});
 
 /** @param {Shape} shape */
 const hasOverhead = ({pattern, task, workers, copiesData}) => pattern === "ring" && task === "medium" && workers === 1 && !copiesData;
@@ -30,6 +31,31 @@ async function overheadOf(swarm, tasks) {
 /** @param {Shape} shape */
 const hasEfficiency = ({pattern, task, workers, agents}) => pattern === "ring" && task === "medium" && workers === undefined && agents === 20;
 
+/** @param {Shape} shape */
+const isBusyMesh = ({pattern, task, workers, agents}) => pattern === "mesh" && task !== "light" && workers === undefined && agents === 50;
+
+/** @param {Shape} shape */
+const efficienciesOf = (shape) =>
+  (hasEfficiency(shape) ? ["efficiency_from_rest", "efficiency_steady"] : isBusyMesh(shape) ? ["efficiency_steady", "efficiency_of_loops"] : []);
+
+/**
+ * Returns the efficiency of as many independent loops as there are workers, which is the most that this host allows.
+ * @param {{folder: URL, variant: string}} context @param {Shape} shape @param {number} workers
+ */
+async function efficiencyOfLoops(context, shape, workers) {
+  const loops = await Promise.all(Array.from({length: workers}, () => startSwarm(context, {...shape, workers: 1})));
+  const {tasks, turns} = steadyLoad(shape), ratios = new Float64Array(turns);
+  for (let turn = -2; turn < turns; ++turn) {  // The first two turns warm the loops up.
+    const startMs = performance.now();
+    await loops[0].runSerially(tasks);
+    const middleMs = performance.now();
+    await Promise.all(loops.map((loop) => loop.runSerially(tasks)));
+    if (turn >= 0) ratios[turn] = (middleMs - startMs) / (performance.now() - middleMs);
+  }
+  await Promise.all(loops.map((loop) => loop.close()));
+  return percentile(ratios, 0.5);
+}
+
 /**
  * Returns the efficiency per core for this many tasks. The workers have to wake up for them, which only matters in a short burst.
  * @param {{folder: URL, variant: string}} context @param {Shape} shape @param {Awaited<ReturnType<typeof startSwarm>>} swarm
@@ -37,7 +63,7 @@ const hasEfficiency = ({pattern, task, workers, agents}) => pattern === "ring" &
  */
 async function efficiency(context, shape, swarm, {tasks, turns}) {
   const single = await startSwarm(context, {...shape, workers: 1}), ratios = new Float64Array(turns);
-  for (let i = 0; i < 2 * warmUpOperations.medium; ++i) await single.run(tasksPerOperation.medium);
+  for (let i = 0; i < 2 * warmUpOperations.medium; ++i) await single.run(tasksPerOperation[shape.task]);
   for (let turn = 0; turn < turns; ++turn) {
     const startMs = performance.now();
     await single.run(tasks);
@@ -75,10 +101,9 @@ async function make(context, shape) {
       }),
       cold_latency_p99_ns: () => coldP99Ns,
       ...(hasOverhead(shape) && {overhead: () => inTurn(() => overheadOf(swarm, tasks))}),
-      ...(hasEfficiency(shape) && {
-        efficiency_from_rest: () => inTurn(() => efficiency(context, shape, swarm, burst)),
-        efficiency_steady: () => inTurn(() => efficiency(context, shape, swarm, steadyLoad)),
-      }),
+      ...Object.fromEntries(efficienciesOf(shape).map((name) => [name, () => inTurn(() => (name === "efficiency_of_loops"
+        ? efficiencyOfLoops(context, shape, swarm.workers)
+        : efficiency(context, shape, swarm, name === "efficiency_steady" ? steadyLoad(shape) : burst)))])),
     },
     close: swarm.close,
   };
@@ -95,7 +120,7 @@ const cell = (shape) => ({
   metrics: [
     ...["latency_p99_ns", "cold_latency_p99_ns"].map((name) => ({name, unit: "ns", kind: "time", tail: true})),
     ...(hasOverhead(shape) ? [{name: "overhead", unit: "1", kind: "share", least_change: 0.05}] : []),
-    ...(hasEfficiency(shape) ? ["efficiency_from_rest", "efficiency_steady"].map((name) => ({name, unit: "1", kind: "share", better: "more"})) : []),
+    ...efficienciesOf(shape).map((name) => ({name, unit: "1", kind: "share", better: "more"})),
   ],
   make: (/** @type {any} */ context) => make(context, shape),
 });

@@ -22,13 +22,12 @@ const answers = swarm.ask(agents, Float32Array.from({length: inputs * agents.len
 
 const load_ns = Number(process.hrtime.bigint() - start_ns);
 const used = process.cpuUsage(cpu);
-const resident_bytes = process.memoryUsage.rss() - bareBytes;
+const memory_bytes = process.memoryUsage.rss() - bareBytes;
 const linear_bytes = swarm.linearBytes + linearBytesOfOthers;
 for (const other of others) other.close();
 const sums = agents.map((_, i) => answers.subarray(i * outputs, (i + 1) * outputs).reduce((sum, p) => sum + p, 0));
 console.log(JSON.stringify({
-  memory_bytes: resident_bytes + linear_bytes,
-  resident_bytes,
+  memory_bytes,
   linear_bytes,
   load_ns,
   cpu_ns: 1000 * (used.user + used.system),

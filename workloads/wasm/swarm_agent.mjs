@@ -67,6 +67,8 @@ export async function classifier(settings) {
 /** Waits like an agent that calls a language model. */
 export const waiter = () => (/** @type {number} */ ms) => new Promise((resolve) => { setTimeout(resolve, ms, ms); });
 
+export const echo = () => (/** @type {unknown} */ message) => message;
+
 export const incrementer = () => (/** @type {number} */ number) => number + 1;
 
 /** Answers with the live bytes of its worker. */

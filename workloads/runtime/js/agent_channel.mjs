@@ -3,6 +3,7 @@
 // the sender goes on computing. The others leave together at the end of that turn, or earlier if agent_peers.mjs finds that
 // the receiver needs them. A worker with a backlog batches all of them.
 import {timers} from "./agent_timers.mjs";
+import {PackedTree, packTree, unpackTree} from "./message_tree.mjs";
 import {hasRestoredBuffers, mayHaveViews, prepareViews, restoreBuffers} from "./message_views.mjs";
 
 /** A frame has five values: its type, an agent, a message's id, a value and extra data. */
@@ -19,6 +20,7 @@ export const Frame = {
   saved: 10,  // The value is an agent's state. If it's handling another thread's ask, the id is that ask's, and the extra data name its sender.
   counter: 11,  // The value is the memory in which the receiver counts what it frees, or null once that's no longer needed.
   buffers: 12,  // The value lists the batch's views that were Buffers.
+  tree: 13,  // The value is that of the next frame, as packTree() returns it.
 };
 
 /**
@@ -84,6 +86,7 @@ export class BatchReader {
     for (let i = 1; i < batch.length; i += frameLength) {
       if (batch[i] === Frame.fallback) this.#fallback = batch[i + 3];
       else if (batch[i] === Frame.buffers) restoreBuffers(batch[i + 3]);
+      else if (batch[i] === Frame.tree) batch[i + frameLength + 3] = unpackTree(batch[i + 3]);
       else this.#handle(batch[i], batch[i + 1], batch[i + 2], batch[i + 3], batch[i + 4]);
     }
     return true;
@@ -131,16 +134,17 @@ export class Channel {
     const unsent = [];
     const batch = this.#batch;
     for (let i = 1; i < batch.length; i += frameLength) {
-      const [type, agent, position, value, bytes] = batch.slice(i, i + frameLength);
+      const [type, agent, position, plainValue, bytes] = batch.slice(i, i + frameLength);
+      const value = batch[i - frameLength] === Frame.tree ? batch[i - frameLength + 3] : plainValue;
       if (type === Frame.send) unsent.push({agent, position, value, transfer: this.#transferOf.get(position) ?? null, bytes: bytes ?? 0});
     }
     [this.#batch, this.#transfer, this.#post] = [[batchMarker], [], () => {}];
     return unsent;
   }
 
-  /** Queues a frame. The value must be a copy that nobody changes. @type {FrameHandler} */
+  /** Queues a frame. The value must be a copy that nobody changes, or a PackedTree. @type {FrameHandler} */
   write(type, agent, id, value, extra) {
-    this.#batch.push(type, agent, id, value, extra);
+    this.#push(type, agent, id, value, extra);
     if (type === Frame.send || type === Frame.ask) {
       if (id > this.lastMessageId) this.lastMessageId = id;
       this.hasMessages = true;
@@ -187,13 +191,14 @@ export class Channel {
    * @param {number} type @param {number} agent @param {number} id @param {unknown} value @param {FrameValues | null} fallback @param {unknown} extra
    */
   writeNow(type, agent, id, value, fallback, extra = null) {
-    if (fallback !== null) this.writeNow(Frame.fallback, 0, 0, fallback, null);
+    const tree = fallback === null ? null : packTree(value);  // A packed tree is never too deep.
+    if (fallback !== null && tree === null) this.writeNow(Frame.fallback, 0, 0, fallback, null);
     const start = this.#batch.length;
-    this.#batch.push(type, agent, id, value, extra);
+    this.#push(type, agent, id, tree ?? value, extra);
     try {
-      this.flush(hasRestoredBuffers || mayHaveViews(value));
+      this.flush(hasRestoredBuffers || (tree === null && mayHaveViews(value)));
     } catch (problem) {
-      this.#batch.splice(start, frameLength);
+      this.#batch.splice(start, (tree === null ? 1 : 2) * frameLength);
       this.#markUsed();
       throw problem;
     }
@@ -224,6 +229,12 @@ export class Channel {
     // postMessage() has copied the batch, so its array is used again. Unlike setting the length, pop() keeps the array's capacity.
     while (this.#batch.length > 1) this.#batch.pop();
     if (this.#transfer.length > 0) [this.#transfer, this.#transferOf] = [[], new Map()];
+  }
+
+  /** @type {FrameHandler} */
+  #push(type, agent, id, value, extra) {
+    if (value instanceof PackedTree) this.#batch.push(Frame.tree, 0, 0, value, null, type, agent, id, null, extra);
+    else this.#batch.push(type, agent, id, value, extra);
   }
 
   #preparedBatch() {

@@ -8,8 +8,9 @@ import {Request} from "./agent_request.mjs";
 import {ByteWindow, Room, bytesKeyOf, maxCountedBytes} from "./agent_room.mjs";
 import {maxTimerMs, startTimeout, timers} from "./agent_timers.mjs";
 import {assertOptions} from "./arrays.mjs";
-import {copyOf, copyWithTransfer} from "./message_copy.mjs";
+import {copyForChannel, copyOf, copyWithTransfer} from "./message_copy.mjs";
 import {estimateBytes} from "./message_size.mjs";
+import {PackedTree, unpackTree} from "./message_tree.mjs";
 
 /**
  * @typedef {import("./agent_channel.mjs").ChannelLike} ChannelLike
@@ -39,8 +40,11 @@ function validate(options, known) {
   if (signal?.aborted) throw signal.reason;
 }
 
-/** Returns a copy of a message, and the transferred objects within that copy. @param {unknown} value @param {Transferable[]} [transfer] */
-const snapshot = (value, transfer) => (transfer ? copyWithTransfer(value, transfer) : {value: copyOf(value), transfer: null});
+/** @param {Room} room @param {unknown} value */
+const copyFor = (room, value) => (room.isRemote ? copyForChannel(value) : copyOf(value));
+
+/** Returns a copy of a message, and the transferred objects within that copy. @param {Room} room @param {unknown} value @param {Transferable[]} [transfer] */
+const snapshot = (room, value, transfer) => (transfer ? copyWithTransfer(value, transfer) : {value: copyFor(room, value), transfer: null});
 
 const ignore = () => {};
 
@@ -108,11 +112,11 @@ export class Outbox {
   send(agent, value, options) {
     const room = this.#roomOf(agent);
     if (options !== undefined || this.#windows !== null || room.used >= this.#capacity) return this.#sendWithChecks(room, value, options);
-    const copy = copyOf(value);
     if (room.isRemote) {
-      this.#post(room, copy, null, 0, this.nextId++);
+      this.#post(room, copyForChannel(value), null, 0, this.nextId++);
       this.#pin(room, 0);
     } else {  // V8 only compiles a neighbour's message into one piece if its path is short.
+      const copy = copyOf(value);
       ++room.used;
       this.#channels[room.worker].send(room, this.nextId++, copy, null, 0);
     }
@@ -131,7 +135,7 @@ export class Outbox {
     }
     // An agent's message can't wait here: it would fill that agent's own worker, and be lost if that one died.
     if (!isMain && !this.#makeSpace(room, bytes)) return false;
-    const copy = snapshot(value, options?.transfer);
+    const copy = snapshot(room, value, options?.transfer);
     if (isMain && this.#mustWait(room, bytes)) {
       this.#hold(this.#acceptedMessage(room, this.nextId++, copy.value, copy.transfer, bytes));
     } else {
@@ -147,7 +151,7 @@ export class Outbox {
       validate(options, ["timeout", "signal", "transfer"]);
       const room = this.#roomOf(agent), bytes = this.#bytesOf(value, false, options.transfer);
       if (bytes > this.#memoryLimit) throw this.#oversizeError(bytes);
-      const copy = snapshot(value, options.transfer);
+      const copy = snapshot(room, value, options.transfer);
       // This waits for a report instead of reading the shared count, so that a producer's loop gives the event loop a turn.
       if (room.used < this.#capacity && !this.#mustWait(room, bytes)) return resolve(this.#post(room, copy.value, copy.transfer, bytes, this.nextId++));
       const request = new Request(false, this.nextId++, room, copy.value, sender, parent);
@@ -168,7 +172,7 @@ export class Outbox {
       if (this.#limitsAsks && this.#isFull(room)) return this.#refuseAsk(agent);
       const bytes = this.#bytesOf(value, true);
       if (bytes > this.#memoryLimit) throw this.#oversizeError(bytes);
-      const request = new Request(true, this.nextId++, room, copyOf(value), sender, parent);
+      const request = new Request(true, this.nextId++, room, copyFor(room, value), sender, parent);
       request.bytes = bytes;
       this.#track(request, options, resolve, reject);
       if (this.#mustWait(room, bytes)) this.#hold(request);
@@ -398,7 +402,7 @@ export class Outbox {
     ++room.openAsks;
     if (this.#limitsAsks) room.add(1, channel);
     if (this.#limitsAsks && room.isRemote) this.#pin(room, 0);
-    if (request.hasPreview) channel.write(Frame.control, agent, id, {kind: "unpark", agent, value, bytes}, null);
+    if (request.hasPreview) channel.write(Frame.control, agent, id, {kind: "unpark", agent, value: value instanceof PackedTree ? unpackTree(value) : value, bytes}, null);
     else channel.write(Frame.ask, agent, id, value, this.#askOptions(request, bytes, false));
   }
 

@@ -1,5 +1,6 @@
 // Copies a message, with the same result as structuredClone(), except for slices and Buffers (message_views.mjs). That function takes
 // microseconds even for a tiny object, so small trees of plain objects, arrays and typed arrays are copied here.
+import {packTree, unpackTree} from "./message_tree.mjs";
 import {bufferPrototype, isFixedBuffer, prepareViews, restoreBuffers} from "./message_views.mjs";
 
 const maxObjects = 32, maxArrayLength = 64;
@@ -50,6 +51,10 @@ function roomAfter(value, room) {
   const prototype = Object.getPrototypeOf(value);
   if (room === 0 || !(prototype === Object.prototype || (prototype === Array.prototype && value.length <= maxArrayLength))) return -1;
   --room;
+  if (prototype === Array.prototype) {  // V8 takes microseconds to list the keys of an array.
+    for (const element of Object.values(value)) if ((room = roomAfter(element, room)) < 0) return -1;
+    return room;
+  }
   let fields = 0;
   for (const key in value) if (++fields > maxArrayLength || (room = roomAfter(value[key], room)) < 0) return -1;
   return room;
@@ -69,8 +74,13 @@ export function copyWithTransfer(value, transfer, prepared = prepareViews(value,
 export function copyOf(value) {
   if (isImmutable(value)) return value;
   const copy = copyTree(value, []);
-  return copy === unsupported ? copyGraph(value) : copy;
+  if (copy !== unsupported) return copy;
+  const tree = packTree(value);
+  return tree === null ? copyGraph(value) : unpackTree(tree);
 }
+
+/** Returns a copy that only a Channel gets, which may therefore stay packed. @param {unknown} value */
+export const copyForChannel = (value) => (isSmall(value) ? copyOf(value) : packTree(value) ?? copyGraph(value));
 
 /** @template T @param {T} value @returns {T} */
 function copyGraph(value) {

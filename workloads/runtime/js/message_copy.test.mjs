@@ -4,8 +4,14 @@ import {test} from "node:test";
 
 import * as fc from "fast-check";
 
-import {copyOf} from "./message_copy.mjs";
+import {BatchReader, Channel, Frame, flushChannels} from "./agent_channel.mjs";
+import {timers} from "./agent_timers.mjs";
+import {copyForChannel, copyOf} from "./message_copy.mjs";
 import {estimateBytes} from "./message_size.mjs";
+import {packTree, unpackTree} from "./message_tree.mjs";
+import {nodeTimers} from "./node_timers.mjs";
+
+Object.assign(timers, nodeTimers);
 
 test("copies equal those of structuredClone()", () => {
   const sparse = Object.assign(new Array(3), {1: "a", note: "b"});
@@ -61,4 +67,29 @@ test("sizes count each copied byte once", () => {
 
 test("functions and symbols are refused", () => {
   for (const value of [() => {}, Symbol("s"), {a: [() => {}]}]) assert.throws(() => copyOf(value), {name: "DataCloneError"});
+});
+
+test("a large value crosses a channel as postMessage() would carry it, whether or not it's a plain tree", async () => {
+  const shared = {a: 1}, rows = (odd) => [...Array.from({length: 40}, (_, id) => ({id, half: -id / 2, text: `row ${id}`})), odd];
+  const anything = fc.anything({withBigInt: true, withDate: true, withMap: true, withSparseArray: true, withNullPrototype: true, withTypedArray: true, withUnicodeString: true});
+  const odd = [[shared, shared], Object.assign([1, 2], {total: 3}), Object.assign(new Array(2), {0: 1, total: 3}), JSON.parse('{"__proto__": 1}'), [undefined, NaN, -0]];
+  const check = (value) => {
+    const received = [], reader = new BatchReader((type, _agent, _id, carried) => received.push(carried));
+    const channel = new Channel((batch) => reader.read(structuredClone(batch)));
+    channel.write(Frame.ask, 1, 1, copyForChannel(value), null);
+    channel.writeNow(Frame.answer, 1, 1, value, [Frame.failure, 1, 1, null, null]);
+    flushChannels();
+    assert.deepEqual(received, [structuredClone(value), structuredClone(value)]);
+    assert.deepEqual(copyOf(value), received[0]);
+    assert.equal(received[0][40]?.[0] === received[0][40]?.[1], value[40]?.[0] === value[40]?.[1]);
+  };
+  await fc.assert(fc.property(anything.map(rows), check), {seed: 1, numRuns: 300, examples: odd.map((value) => [rows(value)])});
+  assert.notEqual(packTree(rows([undefined, 1n, {}])), null);
+});
+
+test("a closed channel gives back the large messages that it hasn't posted", () => {
+  const channel = new Channel(() => false), rows = Array.from({length: 100}, (_, id) => ({id}));
+  channel.send({agent: 1}, 7, copyForChannel(rows), null, 0);
+  assert.deepEqual(channel.close().map(({position, value}) => [position, unpackTree(value)]), [[7, rows]]);
+  flushChannels();
 });

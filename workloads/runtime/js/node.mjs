@@ -33,7 +33,8 @@ function allowRelaxed() {
 const killTimeoutMs = 1000;  // A thread that's stuck in a system call doesn't exit, but it runs no more JavaScript either.
 
 function newWorker() {
-  const options = {workerData: "swarmperf agents"};
+  // V8 would let the young generation grow to several times this size, and most of it holds nothing alive.
+  const options = {workerData: "swarmperf agents", resourceLimits: {maxYoungGenerationSizeMb: 12}};
   // A worker inherits --input-type, which Node refuses for a file. Dropping the option would mean dropping the others, too.
   if (!`${process.execArgv} ${process.env.NODE_OPTIONS}`.match(/--input[-_]type/)) return new Worker(new URL("./node_worker.mjs", import.meta.url), options);
   return new Worker(`import(${JSON.stringify(new URL("./node_worker.mjs", import.meta.url))})`, {...options, eval: true});

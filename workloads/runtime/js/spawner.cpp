@@ -55,7 +55,7 @@ const char* Spawner::problem(const SpawnPlan& plan) {
 Spawner::Spawner(Coordinator& coordinator, const SpawnPlan& plan)
     : coordinator_(coordinator), plan_(plan), pool_(plan.budget_bytes, kernels::memory::collect_for_coordination) {
   if (const char* what = problem(plan)) KERNEL_CHECK(false, what);
-  if (plan.shares_model) model_ = std::make_shared<Model>(plan.widths, plan.seed);
+  model_ = std::make_shared<Model>(plan.widths, plan.seed);
   for (std::size_t i = 0; i < plan.seats; ++i) {
     auto seat = std::make_unique<Seat>(*this);
     seats_.push_back(seat.get());
@@ -81,7 +81,7 @@ std::optional<Spawner::Mind> Spawner::make() {
   if (memory == nullptr) return std::nullopt;
   kernels::clear_bytes(memory, plan_.quota_bytes);
   ++made_;
-  return Mind{memory, 0, model_ ? model_ : std::make_shared<const Model>(plan_.widths, plan_.seed)};
+  return Mind{memory, 0, model_};
 }
 
 void Spawner::clean(Mind& mind) const {

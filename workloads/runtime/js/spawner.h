@@ -52,7 +52,6 @@ struct SpawnPlan {
   std::size_t budget_bytes = SIZE_MAX;  // of all agents and ready ones together
   std::vector<std::size_t> widths = {784, 256, 128, 10};
   std::uint64_t seed = 1;
-  bool shares_model = true;  // false: each agent makes a network of its own
 };
 
 // Either an identity or why there is none.

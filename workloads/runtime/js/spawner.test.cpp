@@ -46,33 +46,30 @@ TEST(Model, ComputesWhatTheNetworkDoes) {
 }
 
 TEST(Spawner, AnAgentAnswersRemembersAndForgetsWhenItRetires) {
-  for (const bool shares_model : {true, false}) {
-    for (const std::size_t warm : {0, 1, 2}) {
-      Coordinator coordinator(1);
-      SpawnPlan how = plan(2, warm);
-      how.shares_model = shares_model;
-      Spawner spawner(coordinator, how);
-      const std::vector<float> input = inputs(small.front(), 2);
-      const std::vector<float> want = wanted(small, how.seed, input);
-      AgentId before = 0;
-      for (int life = 0; life < 4; ++life) {
-        const Spawned agent = spawner.spawn();
-        ASSERT_TRUE(agent.id);
-        EXPECT_TRUE(life == 0 || *agent.id != before);
-        before = *agent.id;
-        Request request(*agent.id, input.data());
-        for (std::uint32_t turn = 1; turn <= 3; ++turn) {
-          request.ask(*agent.id);
-          EXPECT_EQ(request.state, Request::State::waiting);
-          EXPECT_TRUE(coordinator.send(request));
-          coordinator.run();
-          EXPECT_EQ(request.state, Request::State::answered);
-          EXPECT_EQ(request.turn, turn) << "life " << life;
-          expect_near(request.output, want);
-        }
-        EXPECT_TRUE(spawner.retire(*agent.id));
+  for (const std::size_t warm : {0, 1, 2}) {
+    Coordinator coordinator(1);
+    SpawnPlan how = plan(2, warm);
+    Spawner spawner(coordinator, how);
+    const std::vector<float> input = inputs(small.front(), 2);
+    const std::vector<float> want = wanted(small, how.seed, input);
+    AgentId before = 0;
+    for (int life = 0; life < 4; ++life) {
+      const Spawned agent = spawner.spawn();
+      ASSERT_TRUE(agent.id);
+      EXPECT_TRUE(life == 0 || *agent.id != before);
+      before = *agent.id;
+      Request request(*agent.id, input.data());
+      for (std::uint32_t turn = 1; turn <= 3; ++turn) {
+        request.ask(*agent.id);
+        EXPECT_EQ(request.state, Request::State::waiting);
+        EXPECT_TRUE(coordinator.send(request));
         coordinator.run();
+        EXPECT_EQ(request.state, Request::State::answered);
+        EXPECT_EQ(request.turn, turn) << "life " << life;
+        expect_near(request.output, want);
       }
+      EXPECT_TRUE(spawner.retire(*agent.id));
+      coordinator.run();
     }
   }
 }
