@@ -30,7 +30,9 @@ def gate_of_last_commit(project):
     (SPEED, SHOP.replace("Adds", "Sums"), True),
     (SPEED.replace("shop.digest, n", "lambda: open(shop.__file__).read()"), SHOP + "# The end.\n", False),
     (SPEED.replace("shop.digest, n", "lambda: shop.digest(len(shop.digest.__doc__))"), SHOP.replace("Adds", "Adds them"), False),
-], ids=["comment", "docstring", "read as text", "docstring is used"])
+    (SPEED, SHOP.replace("(n):", "(n: int) -> int:"), True),
+    (SPEED.replace("shop.digest, n", "lambda: shop.digest(len(shop.digest.__annotations__))"), SHOP.replace("(n):", "(n: int):"), False),
+], ids=["comment", "docstring", "read as text", "docstring is used", "annotation", "annotation is used"])
 def test_equal_python_code_only_runs_briefly(theirs, speed, edited, is_unchanged):
     pytest.importorskip("pytest_benchmark")
     command = json.dumps(f"{sys.executable} -m pytest -p no:xdist test_speed.py")

@@ -59,7 +59,7 @@ def factor(seconds, names, processors):
         lock.write("collided")
         lock.close()
         sys.exit("the port is taken")
-    for _ in range(300):
+    for _ in range(100):
         if not os.path.getsize({lock!r}):
             time.sleep(0.1)
     return {factor}
@@ -69,11 +69,11 @@ def factor(seconds, names, processors):
 @pytest.mark.skipif(len(os.sched_getaffinity(0)) < 2, reason="needs two cores")
 @pytest.mark.parametrize("factor, verdict", [(1.001, "same"), (3, "slower")])
 def test_plain_runs_that_collide_side_by_side_take_turns(project, tmp_path, factor, verdict):
-    lock = tmp_path / "lock"
+    lock = tmp_path / "port"
     commit(project, {"bench.toml": TOML.format(sys.executable, " --benchmark_min_time=2", ""), "suite.py": SUITE,
                      "slowdown.py": COLLIDES.format(lock=str(lock), factor=1)})
     commit(project, {"slowdown.py": COLLIDES.format(lock=str(lock), factor=factor)})
-    result, rows = gate(project, "--all", "--no-cause")
+    result, rows = gate(project, "--all", "--no-cause", "--pairing", "shared", "--cores", "2")
     assert (lock.read_text(), rows["BM_find"]["verdict"]) == ("collided", verdict), result.out
 
 

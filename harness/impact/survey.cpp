@@ -1,6 +1,7 @@
 #include "harness/impact/survey.h"
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <vector>
 
@@ -44,16 +45,17 @@ ScriptChange script_change_of(const std::string& path, const Footprints& base, c
   if (!is_python)
     return without_comment_lines(*before) == without_comment_lines(*now) ? ScriptChange::comments : ScriptChange::other;
   if (without_hash_comments(*before, false) == without_hash_comments(*now, false)) return ScriptChange::comments;
-  return without_comments_and_docstrings(*before) == without_comments_and_docstrings(*now) ? ScriptChange::docstrings
-                                                                                           : ScriptChange::other;
+  return without_descriptions(*before) == without_descriptions(*now) ? ScriptChange::descriptions : ScriptChange::other;
 }
 
-// A brief run misses a docstring that's only used late. PLY takes its grammars from docstrings.
-bool may_use_docstrings(const Footprints& version) {
+// A brief run misses a docstring or an annotation that's only used late. PLY takes its grammars from docstrings.
+bool may_use_descriptions(const Footprints& version) {
   return std::ranges::any_of(version.manifest(), [&](const auto& file) {
     if (!file.second.is_tracked || !file.first.ends_with(".py")) return false;
     const std::string text = whole_file(version.folders().root + "/" + file.first).value_or("");
-    return text.contains("__doc__") || text.contains("getdoc") || text.contains("yacc") || text.contains("ply.lex");
+    return std::ranges::any_of(
+        std::array{"__doc__", "getdoc", "yacc", "ply.lex", "__annotat", "get_type_hints", "get_annotations"},
+        [&](const char* reader) { return text.contains(reader); });
   });
 }
 
@@ -70,7 +72,7 @@ Survey::Survey(Footprints& base, Footprints& head, std::span<const Task> tasks)
     if (script_change_ != ScriptChange::other)
       script_change_ = std::max(script_change_, script_change_of(path, base, head));
   }
-  if (script_change_ == ScriptChange::docstrings && may_use_docstrings(head)) script_change_ = ScriptChange::other;
+  if (script_change_ == ScriptChange::descriptions && may_use_descriptions(head)) script_change_ = ScriptChange::other;
   std::set<std::string> programs;
   for (const Task& task : tasks) programs.insert(program_in(head, task.head_arm->suite));
   std::vector<std::string> built;
@@ -117,7 +119,8 @@ void Survey::run(std::span<const Task* const> tasks, std::size_t cores, Listener
   };
   for (const Task* task : tasks) {
     add(base_, task->base_arm, task->base);
-    if (script_change_ == ScriptChange::docstrings && runs_equal_scripts(*task)) add(head_, task->head_arm, task->head);
+    if (script_change_ == ScriptChange::descriptions && runs_equal_scripts(*task))
+      add(head_, task->head_arm, task->head);
   }
   Footprints::trace_all(requests, TrialLength::brief, cores, listener,
                         [&](const std::set<std::string>& names) { announce_step(listener, survey_line(names)); });

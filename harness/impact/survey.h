@@ -1,5 +1,5 @@
 // The survey runs benchmarks briefly under the tracer. It replaces their full trials if nothing has changed that they
-// could only open later, except compiled sources, or the comments and docstrings of scripts.
+// could only open later, except compiled sources, or the comments, docstrings and annotations of scripts.
 #pragma once
 
 #include <map>
@@ -11,8 +11,9 @@
 
 namespace harness {
 
-// The largest difference between the versions, as a suite in Python or JavaScript sees it.
-enum class ScriptChange { comments, docstrings, other };
+// The largest difference between the versions, as a suite in Python or JavaScript sees it. Descriptions
+// are Python's docstrings and annotations.
+enum class ScriptChange { comments, descriptions, other };
 
 class Survey {
  public:
@@ -22,7 +23,7 @@ class Survey {
   bool replaces_trial(const Task& task) const;
   // Whether the task runs scripts whose code is equal. A brief run shows whether it reads their text, too.
   bool runs_equal_scripts(const Task& task) const;
-  // Runs the old version of the tasks that have no stored survey or trial. Changed docstrings need the new one, too.
+  // Runs the old version of the tasks that have no stored survey or trial. Changed descriptions need the new one, too.
   void run(std::span<const Task* const> tasks, std::size_t cores, Listener& listener);
   // A listing only counts if it touched nothing that differs, because it can't tell which benchmark did.
   bool has_seen(const Task& task);

@@ -114,7 +114,9 @@ inline constexpr Notice<Count, string> one_may_be_unchanged{
 inline constexpr Notice<Count, string> some_may_be_unchanged{
     "N050", "{} benchmarks are measured although the code may be unchanged: {}", {"benchmarks", "why"}};
 inline constexpr Notice<string> only_comments_changed{
-    "N051", "only comments or docstrings changed in {}, so benchmarks that run this code weren't measured", {"files"}};
+    "N051",
+    "only comments, docstrings or annotations changed in {}, so benchmarks that run this code weren't measured",
+    {"files"}};
 
 // --- how it was measured ---
 

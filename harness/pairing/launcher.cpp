@@ -484,39 +484,36 @@ class PairOfProcesses {
         runs_side_by_side_(tasks[0]->order && tasks[0]->order->runs_side_by_side),
         steal_(core) {}
 
-  void run(const Meanwhile& meanwhile, std::array<Tap*, 2> taps) {
+  void run(const Meanwhile& meanwhile, std::array<Tap*, 2> taps) { outcomes_ = run_both(meanwhile, taps); }
+
+  std::vector<Outcome> run_both(const Meanwhile& meanwhile, std::array<Tap*, 2> taps) {
     Tap *const first_tap = taps[head_first_], *const second_tap = taps[!head_first_];
     if (pairing_ != Pairing::twin && pairing_ != Pairing::lockstep && !runs_side_by_side_) {
       // Each launch is prepared right before it runs, because the first one may undo what `prepare` did.
       const auto alone = [](const PreparedLaunch& launch, Tap* tap, const Meanwhile& then) {
         return harness::run(tapped_command(tap, launch.command()), launch.limits(), notifying_taps({tap}, then));
       };
-      outcomes_.push_back(alone(prepare(head_first_), first_tap, meanwhile));
+      const Outcome earlier = alone(prepare(head_first_), first_tap, meanwhile);
       prepare(!head_first_).run_after(prepared(head_first_));
-      outcomes_.push_back(alone(prepared(!head_first_), second_tap, {}));
-      return;
+      return {earlier, alone(prepared(!head_first_), second_tap, {})};
     }
     PreparedLaunch &first = prepare(head_first_), &second = prepare(!head_first_);
+    std::optional<ShortSlices> slices;
+    std::optional<LongSlices> long_slices;
     if (runs_side_by_side_) {
       first.keep_files_apart_from(second);
       second.keep_files_apart_from(first);
-      outcomes_ = run_all({tapped_command(first_tap, first.command()), tapped_command(second_tap, second.command())},
-                          {first.limits(), second.limits()}, notifying_taps({first_tap, second_tap}, meanwhile));
     } else if (pairing_ == Pairing::twin) {
       first.run_beside(second);
       second.run_beside(first);
-      std::optional<ShortSlices> slices;
       if (short_slices_core_) slices.emplace(*short_slices_core_);
-      std::optional<LongSlices> long_slices;
       if (long_turn_s_ > 0) long_slices.emplace(long_turn_s_);
-      outcomes_ =
-          !requests_[0].sweep.empty()
-              ? run_in_step(first, second, meanwhile)
-              : run_all({tapped_command(first_tap, first.command()), tapped_command(second_tap, second.command())},
-                        {first.limits(), second.limits()}, notifying_taps({first_tap, second_tap}, meanwhile));
+      if (!requests_[0].sweep.empty()) return run_in_step(first, second, meanwhile);
     } else {
-      outcomes_ = run_in_turns(first, second, meanwhile);
+      return run_in_turns(first, second, meanwhile);
     }
+    return run_all({tapped_command(first_tap, first.command()), tapped_command(second_tap, second.command())},
+                   {first.limits(), second.limits()}, notifying_taps({first_tap, second_tap}, meanwhile));
   }
 
   const PreparedLaunch& prepared(bool is_head) const { return *prepared_[is_head]; }

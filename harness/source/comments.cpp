@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <optional>
 #include <regex>
 #include <set>
 #include <sstream>
@@ -60,9 +61,50 @@ bool may_be_in_f_string(std::string_view line) {
   return has_any_part(line, {"f\"", "f'"}) && std::ranges::count(line, '{') > std::ranges::count(line, '}');
 }
 
-enum class Docstrings { kept, removed };
+// Whether a statement that follows `code` is at the top level of its module, or of a class there.
+bool is_outside_functions(std::string_view code) {
+  const std::size_t indentation = last_line_of(code).size();
+  if (last_line_of(code).find_first_not_of(" \t") != code.npos) return false;
+  if (indentation == 0) return true;
+  for (std::size_t end = code.rfind('\n'); end != code.npos; end = code.rfind('\n')) {
+    code = code.substr(0, end);
+    if (last_line_of(code).find_first_not_of(" \t") < indentation) return last_line_of(code).starts_with("class ");
+  }
+  return false;
+}
 
-std::string code_of_script(const std::string& text, bool is_shell, Docstrings docstrings) {
+struct FunctionHead {
+  std::size_t length = 0;  // in the source, up to its colon
+  std::string code;        // without annotations and white space
+};
+
+// Returns nothing unless `rest` begins with the head of a function that has only simple strings, and no comment.
+std::optional<FunctionHead> head_without_annotations(std::string_view rest) {
+  if (!rest.starts_with("def ") && !rest.starts_with("async def ")) return std::nullopt;
+  FunctionHead head = {rest.find("def ") + 4, std::string(rest.substr(0, rest.find("def ") + 4))};
+  bool is_in_annotation = false;
+  for (int depth = 0; head.length < rest.size(); ++head.length) {
+    const std::string_view next = rest.substr(head.length);
+    const char c = next[0];
+    if (c == ':' && depth == 0) return head;
+    if (c == '#' || c == '\\' || next.starts_with("lambda")) break;
+    if (depth == 1 && (c == ',' || c == '=' || c == ')')) is_in_annotation = false;
+    if ((depth == 1 && c == ':') || (depth == 0 && next.starts_with("->"))) is_in_annotation = true;
+    const std::size_t closing = c == '"' || c == '\'' ? next.find(c, 1) : 0;
+    if (closing == next.npos || next.substr(0, closing).find_first_of("\\\n{") != next.npos) break;
+    if (closing == 1 && next.substr(1).starts_with(next.substr(0, 2))) break;  // a string in three quotes
+    depth += int(std::string_view("([{").contains(c)) - int(std::string_view(")]}").contains(c));
+    if (!is_in_annotation && c != ' ' && c != '\n') head.code += next.substr(0, closing + 1);
+    head.length += closing;
+  }
+  return std::nullopt;
+}
+
+// Docstrings and the annotations of functions describe Python's code.
+enum class Descriptions { kept, removed };
+
+std::string code_of_script(const std::string& text, bool is_shell, Descriptions descriptions) {
+  const bool removes = descriptions == Descriptions::removed;
   std::string code, quote;
   for (std::size_t at = 0; at < text.size(); ++at) {
     const std::string_view rest = std::string_view(text).substr(at);
@@ -72,8 +114,13 @@ std::string code_of_script(const std::string& text, bool is_shell, Docstrings do
       length = 2;
     } else if (!quote.empty()) {
       if (rest.starts_with(quote)) length = std::exchange(quote, "").size();
-    } else if (const std::size_t docstring = docstrings == Docstrings::removed ? docstring_length(code, rest) : 0) {
+    } else if (const std::size_t docstring = removes ? docstring_length(code, rest) : 0) {
       at += docstring - 1;
+      continue;
+    } else if (const auto head = removes && starts_word ? head_without_annotations(rest) : std::nullopt;
+               head && is_outside_functions(code)) {
+      code += head->code;
+      at += head->length - 1;
       continue;
     } else if (rest[0] == '\'' || rest[0] == '"') {
       length = !is_shell && rest.starts_with(std::string(3, rest[0])) ? 3 : 1;
@@ -126,12 +173,10 @@ std::string without_comment_lines(const std::string& text) {
 }
 
 std::string without_hash_comments(const std::string& text, bool is_shell) {
-  return code_of_script(text, is_shell, Docstrings::kept);
+  return code_of_script(text, is_shell, Descriptions::kept);
 }
 
-std::string without_comments_and_docstrings(const std::string& text) {
-  return code_of_script(text, false, Docstrings::removed);
-}
+std::string without_descriptions(const std::string& text) { return code_of_script(text, false, Descriptions::removed); }
 
 std::vector<std::string> lines_with_code(const std::string& path, const std::string& text) {
   static const std::set<std::string> scripts = {".R",  ".awk", ".bash", ".jl", ".jq",

@@ -12,8 +12,8 @@ namespace harness {
 // as in a template literal or a here-document, the rest stays as it is.
 std::string without_comment_lines(const std::string& text);                 // JavaScript and TypeScript
 std::string without_hash_comments(const std::string& text, bool is_shell);  // Python and shell scripts
-// The same for Python, without its docstrings, too.
-std::string without_comments_and_docstrings(const std::string& text);
+// The same for Python, without its docstrings and the annotations of its outer functions, too.
+std::string without_descriptions(const std::string& text);
 
 // Returns the lines of any language, without empty ones and those that only have a comment.
 std::vector<std::string> lines_with_code(const std::string& path, const std::string& text);

@@ -52,7 +52,7 @@ TEST(HashComments, DoNotBeginWithinAnFString) {
 }
 
 TEST(Docstrings, AreRemovedButOtherStringsStay) {
-  EXPECT_EQ(without_comments_and_docstrings(R"("""A shop."""
+  EXPECT_EQ(without_descriptions(R"("""A shop."""
 def total(items):
     """Adds
     them."""
@@ -61,7 +61,17 @@ def total(items):
             "def total(items):\n    return sum(items)\n");
   for (const char* text : {"queries = {'a':\n    \"\"\"SELECT 1\"\"\"\n}\n", "def a():\n    \"\"\"b\"\"\".join(c)\n",
                            "code = '''\ndef a():\n    \"\"\"b\"\"\"\n'''\n"})
-    EXPECT_EQ(without_comments_and_docstrings(text), text);
+    EXPECT_EQ(without_descriptions(text), text);
+}
+
+TEST(Annotations, AreRemovedFromTheHeadsOfOuterFunctions) {
+  EXPECT_EQ(without_descriptions("def a(\n  b: dict[str, 'C'] = {1: ' '}, *c: int\n) -> tuple[int, int]:\n  pass\n"),
+            "def a(b={1:' '},*c):\n  pass\n");
+  EXPECT_EQ(without_descriptions("class A:\n  def b(c):\n    pass\n  async def d(e: int):\n    pass\n"),
+            "class A:\n  def b(c):\n    pass\n  async def d(e):\n    pass\n");
+  for (const char* text : {"def a():\n  def b(c: int):\n    pass\n", "code = '''\ndef a(b: int):\n'''\n",
+                           "def a(b=lambda c: 1):\n  pass\n", "def a(b: int = '\\''):\n  pass\n", "def a(b: int"})
+    EXPECT_EQ(without_descriptions(text), text);
 }
 
 }  // namespace

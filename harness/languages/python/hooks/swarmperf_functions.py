@@ -180,8 +180,8 @@ class AllCalls(Calls):
 
 class Recorder(NullRecorder):
     def __init__(self, file: str, root: str, only_first_calls: bool) -> None:
-        from swarmperf_sources import Sources  # only trials need it
-        self.file, self.root, self.read = file, root + "/", Sources
+        from swarmperf_sources import Sources, may_read_annotations  # only trials need it
+        self.file, self.root, self.read, self.may_read_annotations = file, root + "/", Sources, may_read_annotations
         self.ran: Codes = set()
         self.before: Codes = set()
         self.inspected: Codes = set()
@@ -232,10 +232,11 @@ class Recorder(NullRecorder):
         # Child processes aren't traced.
         if has_children() or time_of_children() != self.children_s or not self.calls.is_complete():
             return
-        paths = {path for _, before, measured in self.benchmarks for path, _, _ in before | measured}
-        real = {path: os.path.realpath(path) for path in paths}
+        all_codes = {code for _, before, measured in self.benchmarks for code in before | measured}
+        real = {path: os.path.realpath(path) for path in {path for path, _, _ in all_codes}}
         unsplit_files = {path for path in self.unsplit_files if path.endswith(".py") or path in real.values()}
-        sources = self.read(self.root, {path for path in (*real.values(), *unsplit_files) if path.startswith(self.root)}, unsplit_files)
+        own_files = {path for path in (*real.values(), *unsplit_files) if path.startswith(self.root)}
+        sources = self.read(self.root, own_files, unsplit_files, self.may_read_annotations(all_codes))
         idle = sources.all_texts()
         with open(self.file, "a") as file:
             for benchmark, before, measured in self.benchmarks:

@@ -1,7 +1,7 @@
 """Splits Python files into their functions, and gives each a hash of its syntax tree, in which comments and layout don't count.
 
 The top level of a module counts as a function. It includes its classes, and the names, decorators and parameters of its
-functions, because these are evaluated when it's imported.
+functions, because these are evaluated when it's imported. Docstrings and annotations only count where something may read them.
 """
 import ast
 import hashlib
@@ -11,6 +11,7 @@ from typing import AbstractSet, Dict, Iterable, List, NamedTuple, Tuple, Union
 
 # PLY takes its tokens and grammars from docstrings.
 READS_DOCSTRINGS = re.compile(rb"__doc__|getdoc|yacc|ply\.lex|ply import")
+READS_ANNOTATIONS = re.compile(rb"__annotat(ions|e)__|get_type_hints|get_annotations|\.(return_)?annotation\b")
 
 
 class Function(NamedTuple):
@@ -23,11 +24,39 @@ def hash_of(node: ast.AST) -> str:
     return hashlib.sha256(ast.dump(node).encode()).hexdigest()
 
 
+def remove_annotations(function: Union[ast.FunctionDef, ast.AsyncFunctionDef]) -> None:
+    function.returns = None
+    for part in ast.iter_child_nodes(function.args):
+        if isinstance(part, ast.arg):
+            part.annotation = None
+
+
+def may_read_annotations(codes: AbstractSet[Tuple[str, int, str]]) -> bool:
+    """Takes all code that ran, also outside the project, because a package such as typeguard turns annotations into checks."""
+    if any(name == "get_type_hints" for _, _, name in codes):
+        return True
+    # The standard library and pytest can read annotations, but only do that for other code, or to ignore them.
+    harmless = re.compile(rf"{re.escape(os.path.dirname(os.__file__))}/(?!(site|dist)-packages/)|.*/(_pytest|pluggy)/|.*/swarmperf_\w+\.py$")
+    return any(READS_ANNOTATIONS.search(text) for text in texts_in({path for path, _, _ in codes if not harmless.match(path)}).values())
+
+
+def texts_in(paths: AbstractSet[str]) -> Dict[str, bytes]:
+    texts = {}
+    for path in paths:
+        try:
+            with open(path, "rb") as file:
+                texts[path] = file.read()
+        except OSError:  # generated code has names such as "<string>"
+            pass
+    return texts
+
+
 class Splitter(ast.NodeTransformer):
     """Collects the functions of a module, inner ones first, and removes their bodies from the tree."""
 
-    def __init__(self, keeps_docstrings: bool) -> None:
-        self.keeps_docstrings = keeps_docstrings
+    def __init__(self, keeps_docstrings: bool, keeps_annotations: bool) -> None:
+        self.keeps_docstrings, self.keeps_annotations = keeps_docstrings, keeps_annotations
+        self.is_in_function = False
         self.names: List[str] = []
         self.functions: List[Function] = []
 
@@ -50,7 +79,12 @@ class Splitter(ast.NodeTransformer):
 
     def visit_FunctionDef(self, node: Union[ast.FunctionDef, ast.AsyncFunctionDef]) -> ast.AST:
         self.names.append(node.name)
+        # A decorator may read the annotations, and an inner function makes them anew whenever it's defined.
+        if not (self.keeps_annotations or node.decorator_list or self.is_in_function):
+            remove_annotations(node)
+        was_in_function, self.is_in_function = self.is_in_function, True
         docstring = self.enter(node)
+        self.is_in_function = was_in_function
         first = min(part.lineno for part in (node, *node.decorator_list))
         self.functions.append(Function(".".join(self.names), range(first, (node.end_lineno or first) + 1), hash_of(node)))
         self.names.pop()
@@ -81,22 +115,16 @@ def is_dependency(path: str, root: str) -> bool:
 class Sources:
     """The project's files in which code ran. Dependencies, and the files in `whole`, aren't split into functions."""
 
-    def __init__(self, root: str, paths: AbstractSet[str], whole: AbstractSet[str]) -> None:
+    def __init__(self, root: str, paths: AbstractSet[str], whole: AbstractSet[str], keeps_annotations: bool = True) -> None:
         self.root = root
-        texts = {}
-        for path in paths:
-            try:
-                with open(path, "rb") as file:
-                    texts[path] = file.read()
-            except OSError:  # generated code has names such as "<string>"
-                pass
+        texts = texts_in(paths)
         keeps_docstrings = any(READS_DOCSTRINGS.search(text) for text in texts.values())
         self.functions: Dict[str, List[Function]] = {}
         for path in texts.keys() - whole:
             if is_dependency(path, root):
                 continue
             try:
-                splitter = Splitter(keeps_docstrings)
+                splitter = Splitter(keeps_docstrings, keeps_annotations)
                 splitter.visit(ast.parse(texts[path]))
                 self.functions[path] = splitter.functions
             except (SyntaxError, ValueError, RecursionError):  # such as a template that was compiled to Python
