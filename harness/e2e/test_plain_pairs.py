@@ -50,7 +50,7 @@ def test_a_slowdown_under_the_conditions_of_a_plain_run_fails(project, condition
 # The first plain run holds a lock until the other version has failed to get it, which only happens side by side.
 COLLIDES = """import fcntl, os, sys, time
 def factor(seconds, names, processors):
-    if seconds < 2 or len(names) < 2:
+    if seconds < 1.4 or len(names) < 2:
         return 1
     lock = open({lock!r}, "a")
     try:
@@ -70,10 +70,10 @@ def factor(seconds, names, processors):
 @pytest.mark.parametrize("factor, verdict", [(1.001, "same"), (3, "slower")])
 def test_plain_runs_that_collide_side_by_side_take_turns(project, tmp_path, factor, verdict):
     lock = tmp_path / "port"
-    commit(project, {"bench.toml": TOML.format(sys.executable, " --benchmark_min_time=2", ""), "suite.py": SUITE,
+    commit(project, {"bench.toml": TOML.format(sys.executable, "", 'long_run = "2s"'), "suite.py": SUITE,
                      "slowdown.py": COLLIDES.format(lock=str(lock), factor=1)})
     commit(project, {"slowdown.py": COLLIDES.format(lock=str(lock), factor=factor)})
-    result, rows = gate(project, "--all", "--no-cause", "--pairing", "shared", "--cores", "2")
+    result, rows = gate(project, "--all", "--no-cause")
     assert (lock.read_text(), rows["BM_find"]["verdict"]) == ("collided", verdict), result.out
 
 
