@@ -82,19 +82,20 @@ struct FunctionHead {
 std::optional<FunctionHead> head_without_annotations(std::string_view rest) {
   if (!rest.starts_with("def ") && !rest.starts_with("async def ")) return std::nullopt;
   FunctionHead head = {rest.find("def ") + 4, std::string(rest.substr(0, rest.find("def ") + 4))};
-  bool is_in_annotation = false;
+  bool is_in_annotation = false, is_in_result = false;
   for (int depth = 0; head.length < rest.size(); ++head.length) {
     const std::string_view next = rest.substr(head.length);
     const char c = next[0];
     if (c == ':' && depth == 0) return head;
     if (c == '#' || c == '\\' || next.starts_with("lambda")) break;
     if (depth == 1 && (c == ',' || c == '=' || c == ')')) is_in_annotation = false;
-    if ((depth == 1 && c == ':') || (depth == 0 && next.starts_with("->"))) is_in_annotation = true;
+    if (depth == 1 && c == ':') is_in_annotation = true;
+    if (depth == 0 && next.starts_with("->")) is_in_result = true;
     const std::size_t closing = c == '"' || c == '\'' ? next.find(c, 1) : 0;
     if (closing == next.npos || next.substr(0, closing).find_first_of("\\\n{") != next.npos) break;
     if (closing == 1 && next.substr(1).starts_with(next.substr(0, 2))) break;  // a string in three quotes
     depth += int(std::string_view("([{").contains(c)) - int(std::string_view(")]}").contains(c));
-    if (!is_in_annotation && c != ' ' && c != '\n') head.code += next.substr(0, closing + 1);
+    if (!is_in_annotation && !is_in_result && c != ' ' && c != '\n') head.code += next.substr(0, closing + 1);
     head.length += closing;
   }
   return std::nullopt;
