@@ -9,8 +9,8 @@ import {outcomeProblem, patterns, tasksPerOperation} from "./swarm_jobs.mjs";
 // V8 compiles on the agents' threads, and has finished after about 5,000 medium tasks.
 const warmUpOperations = {light: 3, medium: 5, heavy: 3};
 const minLatencies = {light: 10_000, medium: 10_000, heavy: 300};
-const overheadTurns = 9, burst = {tasks: 200, turns: 75};
-const steadyLoad = (/** @type {Shape} */ {task}) => ({tasks: 4 * tasksPerOperation[task], turns: 7});
+const overheadTurns = 9, burst = {tasks: 200, turns: 75, warmUpTurns: 0};
+const steadyLoad = (/** @type {Shape} */ {task}) => ({tasks: 4 * tasksPerOperation[task], turns: 7, warmUpTurns: 7});
 
 /** @param {Shape} shape */
 const hasOverhead = ({pattern, task, workers, copiesData}) => pattern === "ring" && task === "medium" && workers === 1 && !copiesData;
@@ -59,17 +59,17 @@ async function efficiencyOfLoops(context, shape, workers) {
 /**
  * Returns the efficiency per core for this many tasks. The workers have to wake up for them, which only matters in a short burst.
  * @param {{folder: URL, variant: string}} context @param {Shape} shape @param {Awaited<ReturnType<typeof startSwarm>>} swarm
- * @param {{tasks: number, turns: number}} load
+ * @param {{tasks: number, turns: number, warmUpTurns: number}} load V8 compiles the path between workers late, so a steady load needs a warm-up
  */
-async function efficiency(context, shape, swarm, {tasks, turns}) {
+async function efficiency(context, shape, swarm, {tasks, turns, warmUpTurns}) {
   const single = await startSwarm(context, {...shape, workers: 1}), ratios = new Float64Array(turns);
   for (let i = 0; i < 2 * warmUpOperations.medium; ++i) await single.run(tasksPerOperation[shape.task]);
-  for (let turn = 0; turn < turns; ++turn) {
+  for (let turn = -warmUpTurns; turn < turns; ++turn) {
     const startMs = performance.now();
     await single.run(tasks);
     const middleMs = performance.now();
     await swarm.run(tasks);
-    ratios[turn] = (middleMs - startMs) / (performance.now() - middleMs);
+    if (turn >= 0) ratios[turn] = (middleMs - startMs) / (performance.now() - middleMs);
   }
   await single.close();
   return percentile(ratios, 0.5) / Math.min(swarm.workers, shape.agents);
