@@ -1,4 +1,5 @@
-// SHA-256 of many messages at once, one in each lane (FIPS 180-4, 6.2).
+// SHA-256 of many messages at once, one in each lane (FIPS 180-4, 6.2). For fewer than about eight, digest_of() in
+// workloads/runtime/signatures/digest.h is quicker, because it uses the processor's SHA instructions.
 #pragma once
 
 #include <cstddef>

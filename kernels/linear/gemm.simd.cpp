@@ -24,6 +24,18 @@ Gemm without_needless_transposes(Gemm g) {
   return g;
 }
 
+// A panel of so few columns would be mostly padding, so such a matrix is packed as its plain transpose.
+bool is_too_narrow_for_panels(size n) { return n <= 4 || n <= lanes<float> / 2; }
+
+Gemm without_narrow_packing(Gemm g) {
+  if (!g.packed || !is_too_narrow_for_panels(g.packed->n())) return g;
+  g.b = g.packed->data();
+  g.b_stride = g.k;
+  g.transpose_b = true;
+  g.packed = nullptr;
+  return g;
+}
+
 bool is_matrix_times_vector(const Gemm& g) {
   return g.n == 1 && !g.packed && g.b_stride == 1 && (g.c_stride == 1 || g.m == 1);
 }
@@ -145,7 +157,7 @@ bool suits_tiles(const Gemm& g) {
 void gemm_in(const Gemm& asked, float* workspace) {
   if (asked.m == 0 || asked.n == 0) return;
   if (asked.k == 0 || is_tiny(asked)) return element_by_element(asked);
-  Gemm g = without_needless_transposes(asked);
+  Gemm g = without_needless_transposes(without_narrow_packing(asked));
   if (is_matrix_times_vector(g)) {
     const bool has_columns = g.transpose_a || g.a_stride == 1;  // A single column without gaps is one, too.
     const size rows = has_columns ? g.k : g.m, columns = has_columns ? g.m : g.k;
@@ -165,6 +177,12 @@ void gemm_in(const Gemm& asked, float* workspace) {
 }
 
 void gemm_pack(const Gemm& g, float* packed) {
+  if (is_too_narrow_for_panels(g.n)) {
+    for (size j = 0; j < g.n; ++j) {
+      for (size p = 0; p < g.k; ++p) packed[j * g.k + p] = g.b[g.transpose_b ? j * g.b_stride + p : p * g.b_stride + j];
+    }
+    return;
+  }
   const size depth_step = packed_depth(g);
   for (size p = 0; p < g.k; p += depth_step)
     pack_panels(g, p, 0, smaller(depth_step, g.k - p), g.n, packed + p * round_up(g.n, wide));
