@@ -36,7 +36,7 @@ export async function load() {
   return {
     about: `xstate ${createRequire(import.meta.url)("xstate/package.json").version}, callback actors on the main thread`,
     benchmarks: patterns.map((pattern) => ({
-      name: `scalability/agents/pattern=${pattern}/task=light/agents=${agents}/workers=1`, version: 2, clock: "wall", threads: "multi", make: () => make(pattern),
+      name: `scalability/agents/pattern=${pattern}/task=light/agents=${agents}/workers=1`, version: 3, clock: "wall", threads: "multi", make: () => make(pattern),
     })),
   };
 }
