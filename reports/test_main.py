@@ -56,7 +56,7 @@ def test_the_report_of_this_repository_answers_its_questions_and_draws_every_cha
     assert not facts.get("notes")
     assert [answer["question"] for answer in facts["answers"]] == ["Must-haves", "Ahead of Eigen?", "Ahead of OpenBLAS?", "Scales to 50 agents?"]
     assert facts["answers"][3]["answer"] == "Yes"
-    assert len({chart["category"] for chart in facts["charts"]}) == 7
+    assert len({chart["category"] for chart in facts["charts"]}) == 8
     for chart in facts["charts"]:
         drawn = [row["bars"] for row in chart.get("rows", [])] + [line["points"] for line in chart.get("lines", [])]
         assert drawn and all(drawn), chart["title"]

@@ -37,7 +37,7 @@ def benchmarks(listed):
         names |= set(re.findall(r'name: "([^"]+)"', script.read_text()))
     # The names of these grids are computed.
     code = "import(process.argv[1]).then((grid) => console.log(grid.default.map(({name}) => name).join(' ')))"
-    for grid in ("agents", "gc", "memory"):
+    for grid in ("agents", "gc", "memory", "object_messages"):
         names |= set(subprocess.check_output(["node", "--eval", code, (ROOT / f"workloads/wasm/{grid}.bench.mjs").as_uri()], text=True).split())
     return names
 

@@ -18,8 +18,8 @@ CMAKE += f"if(EMSCRIPTEN)\nadd_executable(demo demo.c)\ntarget_link_options(demo
 BUILDS = {"cmake": {"CMakeLists.txt": CMAKE},
           "cmake with a relative path": {"CMakeLists.txt": CMAKE.replace("PRIVATE", "PRIVATE --pre-js=../first.js"), "first.js": "\n"},
           "nested cmake": {"js/CMakeLists.txt": "cmake_minimum_required(VERSION 3.20)\nproject(demo C)\n"
-                                   "set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_SOURCE_DIR}/binaries)\n"
-                                   f"add_executable(demo ../demo.c)\ntarget_link_options(demo PRIVATE {LINK})\n"},
+                           "set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_SOURCE_DIR}/binaries)\n"
+                           f"add_executable(demo ../demo.c)\ntarget_link_options(demo PRIVATE {LINK})\n"},
           "make": {"Makefile": f"all:\n\ttrue\nweb: demo.c\n\temcc -O1 {LINK} demo.c -o demo.js\n"},
           "script": {"web/build-wasm.sh": f"mkdir -p build && emcc -O1 {LINK} demo.c -o build/demo.js\n"},
           "script in its folder": {"web/build.sh": f"emcc -O1 {LINK} -sSINGLE_FILE ../demo.c -o demo.js\n", "Makefile": "web:\n\temcc absent.c\n"},
