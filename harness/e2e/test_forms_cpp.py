@@ -62,7 +62,7 @@ class TestGoogleBenchmark(FromCondaForge):
 class TestCatch2(FromCondaForge):
     folder, headers = "catch2", ["catch2/catch.hpp", "catch2/catch_all.hpp"]
     upgrade = from_conda_forge("catch2")
-    with_setup = ["advanced/setup"]
+    with_setup = ["advanced/destructor"]
 
     def plain_times(self, built, samples=20):
         times, seen = {}, Counter()

@@ -380,7 +380,8 @@ def test_a_clone_of_one_merge_request_is_enough(project, tmp_path, step):
 
 @pytest.mark.extended
 def test_a_macro_that_only_resembles_catch2s_makes_no_catch2_suite(theirs):
-    program = '#include <stdio.h>\n#define MY_BENCHMARK(name) printf("%s: 12 ms\\n", name)\nint main() { MY_BENCHMARK("layout"); }\n'
+    program = '#include <stdio.h>\n#include <time.h>\n#define MY_BENCHMARK(name) while (clock() < 300000); printf("%s: 300 ms\\n", name)\n'
+    program += 'int main() { MY_BENCHMARK("layout"); }\n'
     add(theirs, {"CMakeLists.txt": "cmake_minimum_required(VERSION 3.20)\nproject(demo C)\nadd_executable(benchmark bench.c)\n", "bench.c": program})
     result = theirs.call("init", "--no-ci")
     assert result.code == 0 and 'kind = "catch2"' not in config_of(theirs.folder), result.out + result.err

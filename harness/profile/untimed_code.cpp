@@ -23,12 +23,17 @@ TimerLines timer_lines_of(const std::vector<std::string>& lines) {
   return {paused_lines(lines), lines_of_timed_statements(lines)};
 }
 
+std::vector<std::string> lines_in_file(const std::string& path) {
+  std::vector<std::string> lines;
+  std::ifstream file(path);
+  for (std::string line; std::getline(file, line);) lines.push_back(line);
+  return lines;
+}
+
 TimerLines timer_lines_of_tool(const std::string& path) {
   TimerLines found;
-  std::ifstream file(path);
-  int number = 0;
-  for (std::string line; std::getline(file, line);) {
-    if (++number; is_untimed_line_of_tool(line)) found.untimed.insert(number);
+  for (const auto& [index, line] : lines_in_file(path) | std::views::enumerate) {
+    if (is_untimed_line_of_tool(line)) found.untimed.insert(int(index) + 1);
   }
   return found;
 }
@@ -72,7 +77,10 @@ class UntimedCode {
     if (!is_new || known->first.empty()) return known->second;
     const std::string& path = sources_.path_of(frame.file);
     if (is_source_of_tool(frame.file)) return known->second = timer_lines_of_tool(frame.file);
-    return known->second = path.empty() ? TimerLines() : timer_lines_of(sources_.lines_of(path));
+    if (path.empty()) return known->second;
+    // A program that the user has built has no version, so its sources are where its debug information says.
+    const std::vector<std::string>& of_version = sources_.lines_of(path);
+    return known->second = timer_lines_of(of_version.empty() ? lines_in_file(frame.file) : of_version);
   }
 
   bool is_in_timed_statement(const SourceFrame& frame) { return lines_of(frame).timed.contains(frame.line); }
