@@ -380,7 +380,7 @@ def test_a_clone_of_one_merge_request_is_enough(project, tmp_path, step):
 
 @pytest.mark.extended
 def test_a_macro_that_only_resembles_catch2s_makes_no_catch2_suite(theirs):
-    program = '#include <stdio.h>\n#include <time.h>\n#define MY_BENCHMARK(name) while (clock() < 300000); printf("%s: 300 ms\\n", name)\n'
+    program = '#include <stdio.h>\n#define MY_BENCHMARK(name) for (volatile int i = 0; i < 300000000; ++i); puts(name)\n'
     program += 'int main() { MY_BENCHMARK("layout"); }\n'
     add(theirs, {"CMakeLists.txt": "cmake_minimum_required(VERSION 3.20)\nproject(demo C)\nadd_executable(benchmark bench.c)\n", "bench.c": program})
     result = theirs.call("init", "--no-ci")
