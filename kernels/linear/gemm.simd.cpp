@@ -124,8 +124,9 @@ float cycles_of_dot_products(const Gemm& g) {
 void by_tiles(const Gemm& g, float* workspace) {
   if (!g.transpose_a && !g.transpose_b && is_few(g.m)) return few_in_place(g, workspace);
   const bool is_large_and_deep = g.m >= rows_for_copy && g.k > 160 && g.n > 160;
-  // With AVX2, sweeping is at least as quick at any size, unless rows compete for the same sets of the cache.
-  const bool needs_blocks = lanes<float> != 8 || g.a_stride % aliasing_stride == 0;
+  // With AVX2, sweeping is quicker until all sides are long, unless rows compete for the same sets of the cache.
+  const bool has_only_long_sides = smaller(g.m, smaller(g.n, g.k)) >= 512;
+  const bool needs_blocks = lanes<float> != 8 || has_only_long_sides || g.a_stride % aliasing_stride == 0;
   is_large_and_deep&& needs_blocks ? blocked(g, workspace) : swept(g, workspace);
 }
 

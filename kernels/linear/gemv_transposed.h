@@ -9,8 +9,13 @@ namespace kernels::KERNEL_ISA {
 namespace {
 
 // A matrix of more floats than this exceeds the first-level cache. Strips would then read the cache lines at their
-// edges twice. Only a matrix as narrow as two strips is still quicker in them.
+// edges twice. Only a matrix as narrow as two strips is still quicker in them. In WebAssembly, strips stay quicker
+// until the matrix exceeds the second-level cache.
+#ifdef __EMSCRIPTEN__
+constexpr size by_rows_from = 262144;
+#else
 constexpr size by_rows_from = 8192;
+#endif
 
 // y[j..) of A^T x: `vectors` vectors of columns, the last with `last` of its lanes.
 template <size vectors>
