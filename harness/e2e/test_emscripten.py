@@ -47,14 +47,16 @@ def module_with(functions):
     return b"\0asm\1\0\0\0\x0a" + sized(code) + b"\0" + sized(sized(b"name") + b"\1" + sized(names))
 
 
-def gate_growth(project, parse_bytes):
+def gate_growth(project, parse_bytes, *options):
     settings = 'schema = 1\n[build]\ncommands = ["mkdir -p out/CMakeFiles && cp module out/demo.wasm && cp module out/CMakeFiles/a.wasm"]\n'
     settings += '[[suite]]\nname = "other"\nkind = "command"\ncommand = "true"\n[gate]\ntolerance = "5%"\nfail_on = ["slower"]\n'
     for size in 1000, parse_bytes:
         (project.folder / "module").write_bytes(module_with({"print": 1000, "parse": size}))
         add(project, {"bench.toml": settings})
-    gate = project.call("gate", "--base", "HEAD~1", "--json")
-    return gate.code, {row["benchmark"]: row for row in gate.json["results"] if row["benchmark"] != "other"}
+    gate = project.call("gate", "--base", "HEAD~1", "--json", *options)
+    rows = [row for row in gate.json["results"] if row["benchmark"] != "other"]
+    assert len(rows) == len({row["benchmark"] for row in rows}), rows
+    return gate.code, {row["benchmark"]: row for row in rows}
 
 
 def test_a_larger_module_fails_the_gate_and_its_row_names_the_function(theirs):
@@ -67,6 +69,11 @@ def test_a_larger_module_fails_the_gate_and_its_row_names_the_function(theirs):
 def test_a_module_may_grow_within_the_tolerance(theirs):
     code, rows = gate_growth(theirs, 1060)
     assert code == 0 and rows["out/demo.wasm/size"]["head"] - rows["out/demo.wasm/size"]["base"] == 60, rows
+
+
+def test_a_modules_size_has_no_memory_of_its_own(theirs):
+    code, rows = gate_growth(theirs, 1060, "--metrics", "time,memory,peak")
+    assert code == 0 and {row["metric"] for row in rows.values()} == {"B"}, rows
 
 
 def gate_modules(project, command, files_of):

@@ -99,10 +99,12 @@ struct LayoutFile {
 ShellResult prepare_for_lld(const std::string& inputs, const std::string& original,
                             const std::vector<LayoutFile>& files, const fs::path& folder) {
   // lld names the folder in its tar file after that file. Its run path lacks the first slash, and is that of the build
-  // folder; the original has the right one.
-  ShellResult result = shell(
-      fmt::format("tar -x --strip-components=1 -f {} && sed -i -E '/^--?rpath[ =]/d' response.txt", quoted(inputs)),
-      folder);
+  // folder; the original has the right one. A value of "/", as in --sysroot=/, becomes empty, so that the option would
+  // swallow the next one.
+  ShellResult result =
+      shell(fmt::format("tar -x --strip-components=1 -f {} && sed -i -E '/^--?rpath[ =]|^-[^ ]+ $/d' response.txt",
+                        quoted(inputs)),
+            folder);
   if (result.exit != 0) return result;
   LinkedFunctions functions = linked_functions(whole_file(original).value_or(""));
   if (functions.names.empty()) {

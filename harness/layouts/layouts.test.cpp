@@ -38,6 +38,20 @@ TEST(Layouts, ALinkCommandMayReadAResponseFile) {
   EXPECT_EQ(shell("./bench", project.root()).exit, 0) << "the build is left whole";
 }
 
+// conda's compiler passes this option, right before the one that lets a program find its handlers.
+TEST(Layouts, CatchExceptionsIfTheSystemRootIsGiven) {
+  if (shell("command -v ninja && command -v ld.lld").exit != 0) GTEST_SKIP() << "ninja or lld is not installed";
+  const Project project;
+  project.write("tree/main.cpp", "int main() { try { throw 1; } catch (int) { return 0; } }\n");
+  project.write("tree/build.ninja",
+                "rule run\n  command = c++ $flags $in -o $out \nbuild main.o: run main.cpp\n  flags = -c\n"
+                "build bench: run main.o\n  flags = --sysroot=/\n");
+  ASSERT_EQ(shell("ninja", project.root()).exit, 0);
+  const std::string program = project.root() + "/bench";
+  ASSERT_EQ(shuffle_layouts(program, program, 1), "");
+  EXPECT_EQ(shell("./bench.layout-01", project.root()).exit, 0);
+}
+
 // Builds a program that prints the offsets of two functions in their cache lines, and returns its output in the first
 // four layouts. `library` is "libplaces.so" or "places.o".
 std::string offsets_in_layouts(const std::string& flags, const std::string& library) {

@@ -9,6 +9,7 @@
 
 #include "harness/compare/memory/allocation_counts.h"
 #include "harness/compare/unmeasured_reasons.h"
+#include "harness/config/module_sizes.h"
 #include "harness/model/memory_metrics.h"
 #include "harness/model/platforms.h"
 #include "harness/pairing/call_cost.h"
@@ -116,9 +117,11 @@ HeapRunner::HeapRunner(const ComparisonContext& comparison, double limit_s)
 
 std::vector<WatchedBenchmark> HeapRunner::screen(std::span<const Task> calibrated) const {
   std::vector<WatchedBenchmark> all;
-  for (const Task& task : calibrated)
+  for (const Task& task : calibrated) {
+    if (is_size_suite(task.head_arm->suite)) continue;
     all.push_back(
         {task_for_counting(task, task.operation_s * task.pilot_ratio), {.problem = why_heap_is_hidden(task)}});
+  }
   std::vector<WatchedBenchmark*> runnable;
   for (WatchedBenchmark& one : all) {
     if (!one.first_run.problem.empty()) continue;

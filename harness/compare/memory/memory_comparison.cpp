@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "harness/compare/times/paired_state.h"
+#include "harness/config/module_sizes.h"
 #include "harness/gate/peak_memory.h"
 
 namespace harness {
@@ -15,7 +16,7 @@ bool is_program(const Task& task) {
 std::vector<gate::Evidence> judge_memory(std::span<const TimeState> states, const Policy& policy) {
   std::vector<gate::Contrast> all;
   for (const TimeState& state : states) {
-    if (!state.measured.failure.empty()) continue;
+    if (!state.measured.failure.empty() || is_size_suite(state.measured.task.head_arm->suite)) continue;
     gate::Contrast peaks;
     for (const auto& [base, head] : state.measured.pairs) {
       const std::optional<Sample> base_peak = gate::peak_of(base), head_peak = gate::peak_of(head);
