@@ -136,6 +136,13 @@ def test_init_says_that_a_plain_program_is_not_timed_under_node(theirs, name):
     assert result.code == 0 and f"left out: the times of {name} under Node" in result.out + result.err, result.out + result.err
 
 
+@pytest.mark.parametrize("files", [pytest.param({"Makefile": "web:\n\temcc first.c\n", "build.sh": "emcc second.c\n"}, marks=needs_emscripten)])
+def test_init_gives_the_error_of_each_build_that_it_has_tried(theirs, files):
+    add(theirs, files)
+    result = theirs.call("init", "--no-ci")
+    assert "second.c" in (result.out + result.err).partition("; in another way, ")[2], result.out + result.err
+
+
 OUTSIDE = "emcc demo.c && touch ../changed"
 OUTSIDE_BUILDS = {"Makefile": f"all:\n\ttrue\nweb:\n\t{OUTSIDE}\n", "build.sh": OUTSIDE, "package.json": json.dumps({"scripts": {"web": OUTSIDE}})}
 

@@ -234,6 +234,17 @@ Preparation emsdk_preparation() {
           .programs = "/tmp/emsdk/upstream/emscripten"};
 }
 
+// The user knows which of these builds is the real one, and needs its error.
+Recipe with_all_obstacles(const std::vector<Recipe>& failed) {
+  std::vector<std::string> obstacles;
+  for (const Recipe& recipe : failed) {
+    if (!recipe.obstacle.empty()) append_new(obstacles, {recipe.obstacle});
+  }
+  Recipe first = failed.front();
+  first.obstacle = fmt::format("{}", fmt::join(obstacles, "; in another way, "));
+  return first;
+}
+
 Recipe try_build(const std::vector<std::string>& files, const Search& search) try {
   if (!is_installed("emcc")) return {.obstacle = "emcc isn't installed: apt-get install emscripten, or use emsdk"};
   std::vector<Recipe> tried;
@@ -263,7 +274,7 @@ Recipe try_build(const std::vector<std::string>& files, const Search& search) tr
        files | std::views::filter(is_nested_makefile) | std::views::take(max_tried_files)) {
     if (works_with_make(makefile)) return tried.back();
   }
-  if (!tried.empty()) return tried.front();
+  if (!tried.empty()) return with_all_obstacles(tried);
   return {.obstacle = files[0] + " names Emscripten, but init doesn't know how to start that build"};
 } catch (const Error& error) {
   if (error.is_interrupt()) throw;
