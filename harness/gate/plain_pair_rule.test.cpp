@@ -16,7 +16,7 @@ struct PlainPairOutcome {
 // Simulates suites of twenty benchmarks, in which plain runs of the first `changed` ones take `factor` times as long.
 PlainPairOutcome simulate_plain_pairs(double noise, double factor, std::size_t changed) {
   constexpr std::size_t gates = 400, benchmarks = 20;
-  std::mt19937 random(3);
+  std::mt19937 random(3);  // NOLINT(bugprone-random-generator-seed): the test has to be repeatable
   std::normal_distribution<double> draw(0, noise);
   PlainPairOutcome outcome;
   for (std::size_t gate = 0; gate < gates; ++gate) {

@@ -29,6 +29,7 @@ std::vector<std::vector<std::size_t>> groups_of(std::span<const Task* const> tas
 template <class All, class TaskOf>
 std::vector<std::vector<std::size_t>> groups_of(const All& all, const TaskOf& task_of) {
   std::vector<const Task*> tasks;
+  tasks.reserve(std::size(all));
   for (const auto& each : all) tasks.push_back(&std::invoke(task_of, each));
   return groups_of(tasks);
 }

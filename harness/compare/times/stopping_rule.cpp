@@ -33,6 +33,7 @@ void judge(PairedState& state, const StoppingRule& rule, std::size_t benchmarks,
     if (unit == 0) return;
   }
   std::vector<double> relative_differences;
+  relative_differences.reserve(judged.differences.size());
   for (const double difference : judged.differences) relative_differences.push_back(difference / unit);
   gate::Judgement judgement = rule.judge(relative_differences, benchmarks, final);
   for (double* value : {&judgement.lo, &judgement.estimate, &judgement.hi, &judgement.spread}) *value *= unit;
