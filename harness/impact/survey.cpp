@@ -54,7 +54,8 @@ bool may_use_descriptions(const Footprints& version) {
     if (!file.second.is_tracked || !file.first.ends_with(".py")) return false;
     const std::string text = whole_file(version.folders().root + "/" + file.first).value_or("");
     return std::ranges::any_of(
-        std::array{"__doc__", "getdoc", "yacc", "ply.lex", "__annotat", "get_type_hints", "get_annotations"},
+        std::array{"__doc__", "getdoc", "yacc", "ply.lex", "__annotat", "get_type_hints", "get_annotations",
+                   "signature", "Signature", "getfullargspec", "singledispatch"},
         [&](const char* reader) { return text.contains(reader); });
   });
 }

@@ -12,6 +12,8 @@ from typing import AbstractSet, Dict, Iterable, List, NamedTuple, Tuple, Union
 # PLY takes its tokens and grammars from docstrings.
 READS_DOCSTRINGS = re.compile(rb"__doc__|getdoc|yacc|ply\.lex|ply import")
 READS_ANNOTATIONS = re.compile(rb"__annotat(ions|e)__|get_type_hints|get_annotations|\.(return_)?annotation\b")
+# Most packages use these for the names of parameters, so they only count in the project's own code.
+READS_SIGNATURES = re.compile(rb"[sS]ignature\b|getfullargspec|singledispatch")
 
 
 class Function(NamedTuple):
@@ -37,7 +39,8 @@ def may_read_annotations(codes: AbstractSet[Tuple[str, int, str]]) -> bool:
         return True
     # The standard library and pytest can read annotations, but only do that for other code, or to ignore them.
     harmless = re.compile(rf"{re.escape(os.path.dirname(os.__file__))}/(?!(site|dist)-packages/)|.*/(_pytest|pluggy)/|.*/swarmperf_\w+\.py$")
-    return any(READS_ANNOTATIONS.search(text) for text in texts_in({path for path, _, _ in codes if not harmless.match(path)}).values())
+    texts = texts_in({path for path, _, _ in codes if not harmless.match(path)})
+    return any(READS_ANNOTATIONS.search(text) or ("-packages/" not in path and READS_SIGNATURES.search(text)) for path, text in texts.items())
 
 
 def texts_in(paths: AbstractSet[str]) -> Dict[str, bytes]:

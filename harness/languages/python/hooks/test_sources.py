@@ -22,6 +22,7 @@ def test_a_docstring_counts_if_the_project_or_a_dependency_reads_docstrings(tmp_
     ("def total(items: {}):\n    return 1\n", "", False),
     ("class Cart:\n    def total(self, *items) -> {}:\n        return 1\n", "", False),
     ("def total(items: {}):\n    return 1\n", "checks = function.__annotations__", True),
+    ("def total(items: {}):\n    return 1\n", "checks = str(inspect.signature(function))", True),
     ("@checked\ndef total(items: {}):\n    return 1\n", "", True),
     ("def total():\n    def inner(items: {}):\n        return 1\n", "", True),
     ("class Cart:\n    items: {}\n", "", True)])
