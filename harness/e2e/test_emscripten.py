@@ -140,7 +140,7 @@ def test_init_says_that_a_plain_program_is_not_timed_under_node(theirs, name):
 def test_init_gives_the_error_of_each_build_that_it_has_tried(theirs, files):
     add(theirs, files)
     result = theirs.call("init", "--no-ci")
-    assert "second.c" in (result.out + result.err).partition("; in another way, ")[2], result.out + result.err
+    assert "second.c" in (result.out + result.err).partition("; another build failed, too: ")[2], result.out + result.err
 
 
 OUTSIDE = "emcc demo.c && touch ../changed"

@@ -241,7 +241,7 @@ Recipe with_all_obstacles(const std::vector<Recipe>& failed) {
     if (!recipe.obstacle.empty()) append_new(obstacles, {recipe.obstacle});
   }
   Recipe first = failed.front();
-  first.obstacle = fmt::format("{}", fmt::join(obstacles, "; in another way, "));
+  first.obstacle = fmt::format("{}", fmt::join(obstacles, "; another build failed, too: "));
   return first;
 }
 
