@@ -46,7 +46,13 @@ if(NOT EMSCRIPTEN)
 endif()
 target_compile_options(swarmperf_kernels PRIVATE -fno-exceptions -fno-rtti)
 
-set(optimised -O3 -ffp-contract=off -fno-exceptions -fno-rtti -fno-math-errno -fno-trapping-math)
+set(optimised -ffp-contract=off -fno-exceptions -fno-rtti -fno-math-errno -fno-trapping-math)
+# With a sanitizer's checks, -O3 takes many minutes for one file.
+if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=")
+  list(PREPEND optimised -O1 -g1)
+else()
+  list(PREPEND optimised -O3)
+endif()
 # The lane "scalar" must stay scalar: it is what the vectors are measured against.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   list(APPEND optimised -Wno-maybe-uninitialized -Wno-uninitialized)  # g++ 12 raises them inside its own AVX-512 intrinsics

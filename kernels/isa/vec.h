@@ -21,8 +21,16 @@
 #define KERNEL_NO_VECTORS
 #endif
 #endif
+// A sanitizer adds checks to each copy of a loop's body, and the products would then take half an hour to compile.
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#undef KERNEL_UNROLL
+#define KERNEL_UNROLL
+#define KERNEL_INLINE inline
+#define KERNEL_INLINE_LAMBDA
+#else
 #define KERNEL_INLINE inline __attribute__((always_inline))
 #define KERNEL_INLINE_LAMBDA __attribute__((always_inline))
+#endif
 // What is called seldom from several places: code has a size, too, and that of a WebAssembly module is downloaded.
 #define KERNEL_NOINLINE __attribute__((noinline))
 // Ask for a line that will be written, or read, soon, or read after much else; the address need not exist. WebAssembly
