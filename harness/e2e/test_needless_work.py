@@ -53,16 +53,30 @@ def test_a_docstring_that_may_be_used_late_gets_a_full_trial(theirs):
     assert "trials" in steps or not is_unchanged
 
 
-def test_a_comment_in_typescript_is_not_measured(theirs):
+DIGEST = """export function digest(n: number): string {
+  return `${n}`;
+}
+export function flush(n: number) {
+  return n + 1;
+}
+"""
+
+
+@pytest.mark.parametrize("file, edited, is_equal", [
+    ("shop.ts", DIGEST + "// The end.\n", True),
+    ("shop.ts", "type Count = number | bigint;\n" + DIGEST.replace("digest(n: number): string", "digest<T extends Count>(n: T)"), True),
+    ("shop.ts", DIGEST.replace("n + 1", "n + 2"), False),
+    ("late.ts", DIGEST.replace("n + 1", "n + 2"), False),
+], ids=["comment", "types", "function that may run late", "module that may be loaded late"])
+def test_equal_typescript_only_runs_briefly(theirs, file, edited, is_equal):
     modules = installed_tool("vitest") / "node_modules"
-    source = "export function digest(n: number): string {\n  return `${n}`;\n}\n"
     settings = f'schema = 1\n[build]\ncommands = ["cp -al {modules} . || cp -a {modules} ."]\n'
-    add(theirs, {"shop.ts": source, "package.json": '{"type": "module"}', ".gitignore": "node_modules\n",
+    add(theirs, {"shop.ts": DIGEST, "late.ts": DIGEST, "package.json": '{"type": "module"}', ".gitignore": "node_modules\n",
                  "shop.bench.ts": 'import {bench} from "vitest";\nimport {digest} from "./shop.js";\nbench("digest", () => void digest(2));\n',
                  "bench.toml": settings + '[[suite]]\nname = "ts"\nkind = "vitest"\ncommand = "node_modules/.bin/vitest bench"\n'})
-    add(theirs, {"shop.ts": source + "// The end.\n"})
+    add(theirs, {file: edited})
     is_unchanged, steps = gate_of_last_commit(theirs)
-    assert is_unchanged and "trials" not in steps
+    assert (is_unchanged and "trials" not in steps) == is_equal, steps
 
 
 def test_the_job_is_written_without_a_build(theirs, tmp_path):

@@ -24,6 +24,7 @@
 #include "harness/pairing/real_time_fallback.h"
 #include "harness/pairing/server_turns.h"
 #include "harness/pairing/short_slices.h"
+#include "harness/pairing/side_by_side.h"
 #include "harness/process/clocks/shared_core.h"
 #include "harness/process/clocks/timed_parts.h"
 #include "harness/process/language.h"
@@ -498,20 +499,19 @@ class PairOfProcesses {
       return {earlier, alone(prepared(!head_first_), second_tap, {})};
     }
     PreparedLaunch &first = prepare(head_first_), &second = prepare(!head_first_);
-    std::optional<ShortSlices> slices;
-    std::optional<LongSlices> long_slices;
     if (runs_side_by_side_) {
       first.keep_files_apart_from(second);
       second.keep_files_apart_from(first);
-    } else if (pairing_ == Pairing::twin) {
-      first.run_beside(second);
-      second.run_beside(first);
-      if (short_slices_core_) slices.emplace(*short_slices_core_);
-      if (long_turn_s_ > 0) long_slices.emplace(long_turn_s_);
-      if (!requests_[0].sweep.empty()) return run_in_step(first, second, meanwhile);
-    } else {
-      return run_in_turns(first, second, meanwhile);
+      return run_side_by_side({first.command(), second.command()}, {first.limits(), second.limits()}, meanwhile);
     }
+    if (pairing_ != Pairing::twin) return run_in_turns(first, second, meanwhile);
+    first.run_beside(second);
+    second.run_beside(first);
+    std::optional<ShortSlices> slices;
+    std::optional<LongSlices> long_slices;
+    if (short_slices_core_) slices.emplace(*short_slices_core_);
+    if (long_turn_s_ > 0) long_slices.emplace(long_turn_s_);
+    if (!requests_[0].sweep.empty()) return run_in_step(first, second, meanwhile);
     return run_all({tapped_command(first_tap, first.command()), tapped_command(second_tap, second.command())},
                    {first.limits(), second.limits()}, notifying_taps({first_tap, second_tap}, meanwhile));
   }

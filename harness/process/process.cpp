@@ -32,6 +32,7 @@
 #include "harness/process/starting/launch/report.h"
 #include "harness/process/starting/pipe.h"
 #include "harness/process/starting/step_log.h"
+#include "harness/process/supervised_run.h"
 #include "harness/support/error.h"
 #include "harness/support/secrets.h"
 
@@ -257,6 +258,17 @@ bool outgrown(const Limits& limits) {
   return !none && std::int64_t(bytes) > limits.watched_bytes;
 }
 
+void supervise(const std::vector<std::unique_ptr<Child>>& children, const Supervisor& supervisor) {
+  std::vector<int> running;
+  for (const auto& child : children) {
+    if (!child->ending()) running.push_back(child->id());
+  }
+  const std::string failure = supervisor.check(running);
+  for (const auto& child : children) {
+    if (!failure.empty()) child->end(failure);
+  }
+}
+
 void end_who_is_late(const std::vector<std::unique_ptr<Child>>& children, const std::vector<Limits>& limits,
                      Clock::time_point started) {
   std::vector<std::size_t> late, waiting;
@@ -294,6 +306,11 @@ std::string found_in_path(const std::string& name) {
 
 std::vector<Outcome> run_all(const std::vector<Command>& commands, const std::vector<Limits>& limits,
                              const std::function<void()>& started) {
+  return run_supervised(commands, limits, started, {});
+}
+
+std::vector<Outcome> run_supervised(const std::vector<Command>& commands, const std::vector<Limits>& limits,
+                                    const std::function<void()>& started, const Supervisor& supervisor) {
   throw_if_interrupted();
   const auto begun = Clock::now();
   std::vector<Command> portable = commands;
@@ -304,12 +321,17 @@ std::vector<Outcome> run_all(const std::vector<Command>& commands, const std::ve
   const auto running = [&] {
     return std::any_of(children.begin(), children.end(), [](const auto& child) { return !child->done(); });
   };
+  auto supervised_at = Clock::now();
   while (running()) {
     std::vector<pollfd> watched = {{interrupt_fd(), POLLIN, 0}};
     for (const auto& child : children) child->add_to(watched);
-    poll(watched.data(), watched.size(), tick_ms);
+    poll(watched.data(), watched.size(), supervisor.check ? int(supervisor.interval.count()) : tick_ms);
     throw_if_interrupted();
     for (const auto& child : children) child->progress();
+    if (supervisor.check && Clock::now() - supervised_at >= supervisor.interval) {
+      supervised_at = Clock::now();
+      supervise(children, supervisor);
+    }
     end_who_is_late(children, limits, begun);
     for (std::size_t i = 0; i < children.size(); ++i) {
       if (outgrown(limits[i])) children[i]->end(too_large);

@@ -88,6 +88,11 @@ std::int64_t elapsed_without_waiting_ns(const Command& command, const Outcome& o
   return std::int64_t(std::max(double(outcome.elapsed_ns) - waited_ns, ran_ns));
 }
 
+bool has_reported_several_threads(const Command& command) {
+  return !std::ranges::all_of(read_report_lines(command, fair_clock::summary_variable, 3, ".measured"),
+                              [](const auto& line) { return is_single_threaded(line[0], line[1], line[2]); });
+}
+
 NoSharingReason no_sharing_reason(const Command& command) {
   const auto program_report = read_report_lines(command, fair_clock::waiting_variable, 3);
   if (!program_report.empty()) {
@@ -99,14 +104,8 @@ NoSharingReason no_sharing_reason(const Command& command) {
   if (process_reports.empty()) return NoSharingReason::not_loaded;
   // A suite may also write a line for each benchmark, which excludes its startup. A benchmark that only waits for other
   // threads uses the least CPU time, so every line counts.
-  if (const auto measured = read_report_lines(command, fair_clock::summary_variable, 3, ".measured");
-      !measured.empty()) {
-    const auto uses_one_thread = [](const std::vector<double>& line) {
-      return is_single_threaded(line[0], line[1], line[2]);
-    };
-    return std::all_of(measured.begin(), measured.end(), uses_one_thread) ? NoSharingReason::nothing
-                                                                          : NoSharingReason::several_threads;
-  }
+  if (!read_report_lines(command, fair_clock::summary_variable, 3, ".measured").empty())
+    return has_reported_several_threads(command) ? NoSharingReason::several_threads : NoSharingReason::nothing;
   // Assume that the measuring process is the one whose clock-reading thread used the most CPU time.
   const auto& busiest = *std::max_element(process_reports.begin(), process_reports.end());
   if (busiest[0] == 0) return NoSharingReason::other_clock;

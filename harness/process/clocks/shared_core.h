@@ -26,6 +26,8 @@ void ask_for_waiting(Command& command, const std::string& folder);
 // Returns the elapsed time minus that wait, or the whole elapsed time if no report was requested.
 std::int64_t elapsed_without_waiting_ns(const Command& command, const Outcome& outcome);
 
+// Whether one of the benchmarks that have ended has used several threads. The command may still be running.
+bool has_reported_several_threads(const Command& command);
 // Returns why a finished command's times would be wrong on a shared core. It needs one of the two reports above.
 NoSharingReason no_sharing_reason(const Command& command);
 

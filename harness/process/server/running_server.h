@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "harness/model/model.h"
+#include "harness/process/machine/process_tree.h"
 #include "harness/process/server/ports.h"
-#include "harness/process/server/process_tree.h"
 #include "harness/process/server/traffic_counter.h"
 #include "harness/process/starting/background_process.h"
 #include "harness/process/suite.h"

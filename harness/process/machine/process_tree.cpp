@@ -1,4 +1,4 @@
-#include "harness/process/server/process_tree.h"
+#include "harness/process/machine/process_tree.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -73,9 +73,13 @@ std::string stat_after_name(const std::string& folder) {
   return end == std::string::npos ? "" : text.substr(end + 2);
 }
 
+std::vector<std::string> fields_after_name(const std::string& folder) {
+  std::istringstream stat(stat_after_name(folder));
+  return {std::istream_iterator<std::string>(stat), {}};
+}
+
 void add_process_usage(const TreeMember& member, TreeUsage& usage) {
-  std::istringstream stat(stat_after_name(member.folder));
-  const std::vector<std::string> fields(std::istream_iterator<std::string>(stat), {});
+  const std::vector<std::string> fields = fields_after_name(member.folder);
   // These are the field numbers in proc(5).
   constexpr std::size_t first = 3, utime = 14, cutime = 16, sigignore = 33;
   if (fields.size() <= sigignore - first) return;
@@ -105,6 +109,20 @@ TreeUsage usage_of_tree(int root) {
     add_process_usage(member, usage);
   }
   return usage;
+}
+
+std::optional<RunningThread> only_running_thread(int root) {
+  constexpr std::size_t first = 3, processor = 39;  // These are the field numbers in proc(5).
+  std::optional<RunningThread> found;
+  for (const TreeMember& member : members_of_tree(root)) {
+    for (const std::string& thread : member.threads) {
+      const std::vector<std::string> fields = fields_after_name(thread);
+      if (fields.size() <= processor - first || fields[0] != "R") continue;
+      if (found) return std::nullopt;
+      found = {std::stoi(std::filesystem::path(thread).filename()), std::stoi(fields[processor - first])};
+    }
+  }
+  return found;
 }
 
 std::int64_t peak_memory_of_tree(int root) {

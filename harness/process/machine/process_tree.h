@@ -23,6 +23,12 @@ bool can_list_children();
 
 TreeUsage usage_of_tree(int root);
 
+struct RunningThread {
+  int id = 0, core = 0;
+};
+// Returns nothing if all of the tree's threads sleep, or if several of them run or wait for a core.
+std::optional<RunningThread> only_running_thread(int root);
+
 // Returns the sum of the living processes' peak resident memory. Pages that they share count for each of them.
 std::int64_t peak_memory_of_tree(int root);
 
