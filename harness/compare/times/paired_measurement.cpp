@@ -31,6 +31,7 @@
 #include "harness/gate/policy.h"
 #include "harness/model/notices.h"
 #include "harness/pairing/deferred.h"
+#include "harness/pairing/groups.h"
 #include "harness/pairing/overlap.h"
 #include "harness/pairing/server_turns.h"
 #include "harness/process/machine/background_load.h"
@@ -204,6 +205,11 @@ bool is_figure_of_long_script(const Task& task) {
   return arm.suite.kind == SuiteKind::metric && !arm.suite.numbers.is_exact && arm.listing.start_s >= long_script_s;
 }
 
+// A pair alone looks for a slowdown that not even a plain run shows. That can wait until the gate is no longer red.
+void skip_costly_pairs_alone(std::span<TimeState> states) {
+  for (TimeState& state : states) state.long_runs.is_isolated &= start_s(state.measured.task) < slow_start_s;
+}
+
 std::pair<const Arm*, std::string> benchmark_key(const Task& task) { return {task.head_arm, task.head.suite_name}; }
 
 }  // namespace
@@ -281,6 +287,7 @@ const PairedState* TimeComparison::continue_session() {
       const bool wants_only_answer = request.kind == SessionKind::gate && !request.is_thorough;
       results_.has_failed_fast =
           request.fail_fast || (wants_only_answer && std::ranges::all_of(scope_.selected, is_figure_of_long_script));
+      if (wants_only_answer) skip_costly_pairs_alone(results_.states);
       return;
     }
   };

@@ -87,6 +87,8 @@ TEST_F(PlainPairSessions, EachBenchmarkAlsoRunsAloneUnlessThatTakesTooLong) {
   };
   EXPECT_EQ(pairs_alone_with(3), 3);
   EXPECT_EQ(pairs_alone_with(10), 1) << "They all belong to one function.";
+  launcher_.benchmarks["suite/parse/twice"] = scattered(1e-3, 2);
+  EXPECT_EQ(pairs_alone_with(10), 0) << "The gate is red in any case.";
 }
 
 TEST_F(PlainPairSessions, ThereIsNoPassWithoutOne) {

@@ -46,6 +46,8 @@ void add_node_options(Command& command, const AdapterRequest& request) {
   std::vector<std::string> options = {"--min-semi-space-size=16", "--no-concurrent-recompilation"};
   if (request.is_plain) options.clear();
   if (request.is_plain && request.shares_core) options.emplace_back("--single-threaded-gc");
+  if (request.has_long_run && request.shares_core)
+    options.insert(options.end(), {"--initial-old-space-size=256", "--no-memory-reducer"});
   if (request.seed) options.push_back("--random-seed=" + std::to_string(*request.seed));
   if (options.empty()) return;
   command.added["SWARMPERF_NODE_OPTIONS"] = fmt::format("{}", fmt::join(options, " "));

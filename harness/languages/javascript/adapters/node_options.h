@@ -12,6 +12,9 @@
 // of the cost of creating more garbage. In a plain run on a shared core, the benchmark's own thread collects all
 // garbage, because the clock would leave out any time spent waiting for V8's other threads.
 //
+// A full collection of Vitest's own objects takes 100 ms, which is longer than a short run, and hits only one version.
+// So short runs put full collections off, provided that a long run follows to show what they cost.
+//
 // The last option passes the seed of same_seed.h to V8, which also seeds Math.random() with it. Vitest derives the name
 // of its temporary folder from Math.random(), and removes that folder at the end, so each version needs its own TMPDIR
 // (private_folders.h).

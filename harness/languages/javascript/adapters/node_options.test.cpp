@@ -27,6 +27,18 @@ TEST(NodeOptions, ReachNodeDirectlyAndThroughScripts) {
   EXPECT_THAT(node_command_line({"env", "A=b", "node", "-e", print_command_line}), has_both);
 }
 
+TEST(NodeOptions, PutOffFullCollectionsOnlyIfALongRunFollows) {
+  const std::string counts_full_collections = R"(
+    const profiler = new (require("v8").GCProfiler)(), kept = [];
+    profiler.start();
+    for (let i = 0; i < 4e6; ++i) kept[i % 2e5] = [i, i];
+    process.stdout.write(String(profiler.stop().statistics.some(({gcType}) => gcType === "MarkSweepCompact")));)";
+  AdapterRequest request = {.shares_core = true, .is_plain = true};
+  EXPECT_EQ(node_command_line({"node", "-e", counts_full_collections}, request), "true");
+  request.has_long_run = true;
+  EXPECT_EQ(node_command_line({"node", "-e", counts_full_collections}, request), "false");
+}
+
 TEST(NodeOptions, LeaveTheHeapOfAPlainRunAlone) {
   const auto with = [](const AdapterRequest& request) {
     return node_command_line({"node", "-e", print_command_line}, request);
