@@ -21,7 +21,7 @@ file(GLOB_RECURSE simd_sources CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/kernels/*.s
 add_library(kernels_without_simd OBJECT ${simd_sources})
 target_include_directories(kernels_without_simd PRIVATE $<TARGET_PROPERTY:swarmperf_kernels,INTERFACE_INCLUDE_DIRECTORIES>)
 target_compile_definitions(kernels_without_simd PRIVATE KERNEL_ISA=simd128 KERNEL_PASS_simd128)
-target_compile_options(kernels_without_simd PRIVATE -O3 -ffp-contract=off -fno-exceptions -fno-rtti)
+target_compile_options(kernels_without_simd PRIVATE -O3 -fwrapv -ffp-contract=off -fno-exceptions -fno-rtti)
 
 # The same with relaxed SIMD, which fuses a multiplication and an addition, as <name>_relaxed: for an engine that has it.
 # clang 14 writes that instruction by the number it had in a draft; relaxed_opcodes.mjs gives it the one of the standard.

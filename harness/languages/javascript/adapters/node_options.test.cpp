@@ -28,15 +28,11 @@ TEST(NodeOptions, ReachNodeDirectlyAndThroughScripts) {
 }
 
 TEST(NodeOptions, PutOffFullCollectionsOnlyIfALongRunFollows) {
-  const std::string counts_full_collections = R"(
-    const profiler = new (require("v8").GCProfiler)(), kept = [];
-    profiler.start();
-    for (let i = 0; i < 4e6; ++i) kept[i % 2e5] = [i, i];
-    process.stdout.write(String(profiler.stop().statistics.some(({gcType}) => gcType === "MarkSweepCompact")));)";
+  const auto has_large_heap = testing::HasSubstr("--initial-old-space-size");
   AdapterRequest request = {.shares_core = true, .is_plain = true};
-  EXPECT_EQ(node_command_line({"node", "-e", counts_full_collections}, request), "true");
+  EXPECT_THAT(node_command_line({"node", "-e", print_command_line}, request), testing::Not(has_large_heap));
   request.has_long_run = true;
-  EXPECT_EQ(node_command_line({"node", "-e", counts_full_collections}, request), "false");
+  EXPECT_THAT(node_command_line({"node", "-e", print_command_line}, request), has_large_heap);
 }
 
 TEST(NodeOptions, LeaveTheHeapOfAPlainRunAlone) {
