@@ -19,9 +19,15 @@ bool quotes(const std::string& text, const std::string& version) {
   return text.find('"' + version + '"') != std::string::npos || text.find('\'' + version + '\'') != std::string::npos;
 }
 
-// Returns the part of a path before the version of its dist-info folder, or "" if it isn't in such a folder.
+// Besides the dist-info folder, the file that setuptools writes for `pip install -e` has the version in its name.
+std::size_t end_of_version(const std::string& path) {
+  constexpr std::string_view editable_ending = ".pth";
+  return path.ends_with(editable_ending) ? path.size() - editable_ending.size() : path.find(metadata_ending);
+}
+
+// Returns the part of a path before the package's version, or "" if it has none.
 std::string prefix_of(const std::string& path) {
-  const std::size_t end = path.find(metadata_ending), dash = path.rfind('-', end);
+  const std::size_t end = end_of_version(path), dash = path.rfind('-', end);
   return end == std::string::npos || dash == std::string::npos ? "" : path.substr(0, dash + 1);
 }
 
@@ -67,12 +73,18 @@ CommitStamps::CommitStamps(const Manifest& manifest, const std::string& root) {
     if (std::ranges::any_of(projects, [&](const std::string& file) { return quotes(text_of(file), version); }))
       continue;
     prefixes_.insert(prefix);
+    const std::string editable = std::string(prefix).insert(prefix.rfind('/') + 1, "__editable__.");
+    if (const auto found = manifest.find(editable + version + ".pth"); found != manifest.end()) {
+      prefixes_.insert(editable);
+      paths_[without_version(found->first)] = found->first;
+      hashes_[found->first] = found->second.hash;
+    }
     for (auto at = manifest.lower_bound(folder); at != manifest.end() && at->first.starts_with(folder); ++at) {
       const std::string& path = at->first;
       paths_[without_version(path)] = path;
       if (path.ends_with("/RECORD")) {
         // Only the paths count, because the files themselves are compared.
-        static const std::regex version_and_hashes(R"(-[^/\n-]*\.dist-info/|,[^\n]*)");
+        static const std::regex version_and_hashes(R"(-[^/\n-]*\.(dist-info/|pth)|,[^\n]*)");
         hashes_[path] = hash_text(std::regex_replace(text_of(path), version_and_hashes, " "));
       } else if (path.ends_with("/METADATA")) {
         // The description may have the version, too, for example in its links.
@@ -94,7 +106,7 @@ CommitStamps::CommitStamps(const Manifest& manifest, const std::string& root) {
 
 std::string CommitStamps::without_version(const std::string& path) const {
   const std::string prefix = prefix_of(path);
-  return prefixes_.contains(prefix) ? prefix + "*" + path.substr(path.find(metadata_ending)) : path;
+  return prefixes_.contains(prefix) ? prefix + "*" + path.substr(end_of_version(path)) : path;
 }
 
 std::set<std::string> CommitStamps::own_paths(const std::set<std::string>& paths) const {

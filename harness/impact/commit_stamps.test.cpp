@@ -17,6 +17,7 @@ CommitStamps installed(const std::string& version, const std::string& more = "",
       {"pyproject.toml", project},
       {folder + "direct_url.json", R"({"dir_info": {}})"},
       {folder + "METADATA", "Version: " + version + "\n" + more},
+      {"lib/__editable__.tiny-" + version + ".pth", "../src\n" + more},
       {"tiny/_version.py", "__version__ = version = '" + version + "'\n" + more}};
   for (const auto& [path, text] : files) {
     std::filesystem::create_directories(std::filesystem::path(root.path + "/" + path).parent_path());
@@ -33,6 +34,14 @@ TEST(CommitStamps, OnlyTheVersionIsIgnored) {
   EXPECT_NE(base.hash_of(before), slow.hash_of(after));
   EXPECT_EQ(base.hash_of("tiny/_version.py").value(), head.hash_of("tiny/_version.py"));
   EXPECT_NE(base.hash_of("tiny/_version.py"), slow.hash_of("tiny/_version.py"));
+}
+
+TEST(CommitStamps, TheVersionIsIgnoredInTheNameOfAnEditableInstall) {
+  const CommitStamps base = installed("1.0"), head = installed("1.1.dev1");
+  const std::string before = "lib/__editable__.tiny-1.0.pth", after = "lib/__editable__.tiny-1.1.dev1.pth";
+  EXPECT_EQ(head.own_paths({before, "lib/distutils-precedence.pth"}), std::set{after});
+  EXPECT_EQ(base.hash_of(before).value(), head.hash_of(after));
+  EXPECT_NE(base.hash_of(before), installed("1.1.dev1", "import slow\n").hash_of(after));
 }
 
 TEST(CommitStamps, TheVersionIsIgnoredInTheDescriptionButNotInRequirements) {

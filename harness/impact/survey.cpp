@@ -8,6 +8,7 @@
 #include "harness/binary/debug_sections.h"
 #include "harness/builds/committed_programs.h"
 #include "harness/builds/differing_code.h"
+#include "harness/impact/commit_stamps.h"
 #include "harness/impact/executed_functions.h"
 #include "harness/impact/suite_files.h"
 #include "harness/impact/touched_files.h"
@@ -38,7 +39,8 @@ std::string program_in(const Footprints& version, const SuiteSpec& suite) {
 ScriptChange script_change_of(const std::string& path, const Footprints& base, const Footprints& head) {
   if (!base.manifest().contains(path) || !head.manifest().contains(path)) return ScriptChange::other;
   const ManifestEntry& entry = head.manifest().at(path);
-  const bool follows_sources = path.ends_with(".map") || path.ends_with(".pyc") || is_intermediate_file(path, entry);
+  const bool follows_sources = path.ends_with(".map") || path.ends_with(".pyc") || path.contains(".egg-info/") ||
+                               is_intermediate_file(path, entry);
   if (!entry.is_tracked && follows_sources) return ScriptChange::comments;
   const bool is_python = path.ends_with(".py");
   if (!is_python && !is_javascript_file(path) && !is_typescript_file(path)) return ScriptChange::other;
@@ -48,6 +50,12 @@ ScriptChange script_change_of(const std::string& path, const Footprints& base, c
   if (!is_python) return is_typescript_file(path) ? ScriptChange::typescript : ScriptChange::other;
   if (without_hash_comments(*before, false) == without_hash_comments(*now, false)) return ScriptChange::comments;
   return without_descriptions(*before) == without_descriptions(*now) ? ScriptChange::descriptions : ScriptChange::other;
+}
+
+// Whether a file of one version has an equal in the other, apart from the package's version, which comes from git.
+bool only_names_commit(const std::string& path, const CommitStamps& own, const CommitStamps& other) {
+  const std::set<std::string> renamed = other.own_paths({path});
+  return own.hash_of(path) && own.hash_of(path) == other.hash_of(renamed.empty() ? path : *renamed.begin());
 }
 
 // A brief run misses a docstring or an annotation that's only used late. PLY takes its grammars from docstrings.
@@ -102,9 +110,11 @@ bool expects_late_costs(const Task& task) {
 
 Survey::Survey(Footprints& base, Footprints& head, std::span<const Task> tasks)
     : base_(base), head_(head), differing_(differing_paths(base.manifest(), head.manifest())) {
+  const CommitStamps old_stamps(base.manifest(), base.folders().root), new_stamps(head.manifest(), head.folders().root);
   bool has_changed_descriptions = false;
   for (const std::string& path : differing_) {
     if (script_change_ == ScriptChange::other) break;
+    if (only_names_commit(path, old_stamps, new_stamps) || only_names_commit(path, new_stamps, old_stamps)) continue;
     const ScriptChange change = script_change_of(path, base, head);
     if (change == ScriptChange::typescript) changed_typescript_.insert(path);
     has_changed_descriptions |= change == ScriptChange::descriptions;

@@ -118,7 +118,7 @@ CodeRecord code_of(const std::string& named_executable, const std::string& root)
     return record;
   };
   const std::string folder = ninja_folder(executable);
-  if (folder.empty()) return fail("it was not built by Ninja; for make and cargo, install lld");
+  if (folder.empty()) return fail("it was not built by Ninja, or by make or cargo with lld installed");
   record.graph = CodeGraph(folder);
   const std::string target = fs::path(executable).lexically_relative(folder).string();
   const ShellResult commands =
