@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "harness/impact/script_comments.h"
 #include "harness/process/tracing/opened_files.h"
 #include "harness/versions/file_footprints.h"
 
@@ -65,7 +66,12 @@ CodeImpact CodeComparison::of(const Task& task, const std::set<std::string>& unr
         if (same->text != input.text && !base_.has_same_file(head_, input.file)) commented.insert(input.file);
       } else if (!(input.is_in_program && is_same_program) && !unread.contains(input.file) &&
                  !base_.has_same_file(head_, input.file)) {
-        differing.push_back(input);
+        const bool is_code = !input.text.empty();
+        if (is_code && differs_only_in_types(input.file, base_.folder(), head_.folder())) {
+          commented.insert(input.file);
+        } else {
+          differing.push_back(input);
+        }
       }
     }
   }

@@ -2,13 +2,17 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
+#include <map>
 #include <sstream>
 #include <utility>
 
+#include "harness/process/process.h"
 #include "harness/process/scripts/script_suite.h"
 #include "harness/source/comments.h"
 #include "harness/support/hash_text.h"
 #include "harness/support/script_files.h"
+#include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"
 
 namespace harness {
@@ -24,7 +28,50 @@ bool is_installed_package(const std::string& file) {
   return contains_any_of(file, {"node_modules/", "site-packages/"});
 }
 
+// Node replaces types by spaces. White space is only ignored next to those places, because elsewhere it may be in a
+// string.
+constexpr const char* compares_without_types = R"(
+const [old, now] = process.argv.slice(1).map((path) => {
+  const text = fs.readFileSync(path, "utf8"), stripped = require("node:module").stripTypeScriptTypes(text);
+  if (text.includes("\0") || stripped.length !== text.length) process.exit(1);
+  return {at: 0, code: stripped.replace(/\s/g, (space, at) => space === text[at] ? space : "\0")};
+});
+const lengthOf = (pattern, {code, at}) => Object.assign(pattern, {lastIndex: at}).exec(code)?.[0].length ?? 0;
+while (old.at < old.code.length || now.at < now.code.length) {
+  if ([old, now].some((side) => lengthOf(/\s*\0/y, side) > 0)) {
+    for (const side of [old, now]) side.at += lengthOf(/[\s\0]*/y, side);
+  } else if (old.code[old.at++] !== now.code[now.at++]) {
+    process.exit(1);
+  }
+})";
+
+bool may_generate_code_from_types(const std::string& file, const std::string& root) {
+  for (fs::path folder = file; !folder.empty();) {
+    folder = folder.parent_path();
+    if (contains_any_of(whole_file(root / folder / "package.json").value_or(""),
+                        {"typia", "deepkit", "ts-patch", "ttypescript", "reflect-metadata", "\"vue\""}))
+      return true;
+  }
+  return false;
+}
+
 }  // namespace
+
+bool differs_only_in_types(const std::string& file, const std::string& base_root, const std::string& head_root) {
+  if (!is_typescript_file(file)) return false;
+  const auto before = whole_file(base_root + "/" + file), now = whole_file(head_root + "/" + file);
+  if (!before || !now || may_generate_code_from_types(file, head_root)) return false;
+  static thread_local std::map<std::string, bool> answers;  // Each benchmark asks again.
+  const auto [answer, is_new] = answers.try_emplace(hash_text(*before) + hash_text(*now));
+  if (!is_new) return answer->second;
+  const TemporaryFolder folder;
+  std::ofstream(folder.path + "/old") << without_comment_lines(*before);
+  std::ofstream(folder.path + "/now") << without_comment_lines(*now);
+  Command node;
+  node.arguments = {"node", "-e", compares_without_types, folder.path + "/old", folder.path + "/now"};
+  const Outcome outcome = run(node, {});
+  return answer->second = outcome.exit == 0 && outcome.failure.empty();
+}
 
 bool may_read_sources(const std::string& script) {
   if (contains_any_of(script, {"readdir", "listdir", "scandir", "iterdir", "glob(", "globSync", "walk(", "getsource",

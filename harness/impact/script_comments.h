@@ -14,6 +14,9 @@ namespace harness {
 // A script may get the text of a source by listing a folder, by reflection, or by a name that it doesn't import.
 bool may_read_sources(const std::string& script);
 
+// Whether a TypeScript file is the same in both versions once Node has removed its types. That takes Node 22.13.
+bool differs_only_in_types(const std::string& file, const std::string& base_root, const std::string& head_root);
+
 class ScriptComments {
  public:
   // `touched` has the files that the suite was seen to use, relative to the version's `root`.

@@ -9,10 +9,9 @@
 #include "harness/builds/committed_programs.h"
 #include "harness/builds/differing_code.h"
 #include "harness/impact/commit_stamps.h"
-#include "harness/impact/executed_functions.h"
+#include "harness/impact/script_comments.h"
 #include "harness/impact/suite_files.h"
 #include "harness/impact/touched_files.h"
-#include "harness/model/platforms.h"
 #include "harness/process/starting/started_program.h"
 #include "harness/source/comments.h"
 #include "harness/source/file_kinds.h"
@@ -47,7 +46,8 @@ ScriptChange script_change_of(const std::string& path, const Footprints& base, c
   const auto before = whole_file(base.folders().root + "/" + path), now = whole_file(head.folders().root + "/" + path);
   if (!before || !now || before == now) return ScriptChange::other;  // It may differ in its mode.
   if (!is_python && without_comment_lines(*before) == without_comment_lines(*now)) return ScriptChange::comments;
-  if (!is_python) return is_typescript_file(path) ? ScriptChange::typescript : ScriptChange::other;
+  if (differs_only_in_types(path, base.folders().root, head.folders().root)) return ScriptChange::comments;
+  if (!is_python) return ScriptChange::other;
   if (without_hash_comments(*before, false) == without_hash_comments(*now, false)) return ScriptChange::comments;
   return without_descriptions(*before) == without_descriptions(*now) ? ScriptChange::descriptions : ScriptChange::other;
 }
@@ -70,37 +70,6 @@ bool may_use_descriptions(const Footprints& version) {
   });
 }
 
-// Returns the hashes of a module's functions, as the engine has compiled them. Returns nothing unless it was loaded.
-std::map<std::string, std::set<std::string>> functions_of_module(const std::string& file,
-                                                                 const ExecutedFunctions& loaded) {
-  auto functions = loaded.code;
-  std::erase_if(functions, [&](const auto& function) { return !function.first.starts_with(file + ' '); });
-  return functions;
-}
-
-// A module that the survey hasn't loaded may be imported later, and nothing is known about its code.
-bool compile_to_equal_code(const std::set<std::string>& files, std::span<const Task* const> tasks, Footprints& base,
-                           Footprints& head) {
-  std::set<const Footprint*> old_runs, new_runs;
-  for (const Task* task : tasks) {
-    old_runs.insert(base.known(*task->base_arm, task->base));
-    new_runs.insert(head.known(*task->head_arm, task->head));
-  }
-  const auto loaded_by = [](const std::set<const Footprint*>& runs) {
-    ExecutedFunctions all;
-    for (const Footprint* run : runs) {
-      if (run != nullptr) all.learn_from(parse_executed_functions(run->functions));
-    }
-    return all;
-  };
-  const ExecutedFunctions before = loaded_by(old_runs), now = loaded_by(new_runs);
-  return std::ranges::all_of(files, [&](const std::string& file) {
-    return now.has_file(file) && functions_of_module(file, before) == functions_of_module(file, now);
-  });
-}
-
-bool is_javascript_benchmark(const Task& task) { return is_javascript_tool_platform(task.head_arm->listing.lane); }
-
 // A project that sets long_run expects costs to come late, so it may open files late, too.
 bool expects_late_costs(const Task& task) {
   return task.base_arm->suite.has_explicit_long_run || task.head_arm->suite.has_explicit_long_run;
@@ -111,18 +80,12 @@ bool expects_late_costs(const Task& task) {
 Survey::Survey(Footprints& base, Footprints& head, std::span<const Task> tasks)
     : base_(base), head_(head), differing_(differing_paths(base.manifest(), head.manifest())) {
   const CommitStamps old_stamps(base.manifest(), base.folders().root), new_stamps(head.manifest(), head.folders().root);
-  bool has_changed_descriptions = false;
   for (const std::string& path : differing_) {
     if (script_change_ == ScriptChange::other) break;
     if (only_names_commit(path, old_stamps, new_stamps) || only_names_commit(path, new_stamps, old_stamps)) continue;
-    const ScriptChange change = script_change_of(path, base, head);
-    if (change == ScriptChange::typescript) changed_typescript_.insert(path);
-    has_changed_descriptions |= change == ScriptChange::descriptions;
-    script_change_ = std::max(script_change_, change);
+    script_change_ = std::max(script_change_, script_change_of(path, base, head));
   }
-  if ((has_changed_descriptions && may_use_descriptions(head)) ||
-      (!changed_typescript_.empty() && std::ranges::none_of(tasks, is_javascript_benchmark)))
-    script_change_ = ScriptChange::other;
+  if (script_change_ == ScriptChange::descriptions && may_use_descriptions(head)) script_change_ = ScriptChange::other;
   std::set<std::string> programs;
   for (const Task& task : tasks) programs.insert(program_in(head, task.head_arm->suite));
   std::vector<std::string> built;
@@ -169,12 +132,11 @@ void Survey::run(std::span<const Task* const> tasks, std::size_t cores, Listener
   };
   for (const Task* task : tasks) {
     add(base_, task->base_arm, task->base);
-    if (script_change_ != ScriptChange::comments && runs_equal_scripts(*task)) add(head_, task->head_arm, task->head);
+    if (script_change_ == ScriptChange::descriptions && runs_equal_scripts(*task))
+      add(head_, task->head_arm, task->head);
   }
   Footprints::trace_all(requests, TrialLength::brief, cores, listener,
                         [&](const std::set<std::string>& names) { announce_step(listener, survey_line(names)); });
-  if (script_change_ == ScriptChange::typescript && !compile_to_equal_code(changed_typescript_, tasks, base_, head_))
-    script_change_ = ScriptChange::other;
 }
 
 bool Survey::has_seen(const Task& task) {

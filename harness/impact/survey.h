@@ -11,9 +11,9 @@
 
 namespace harness {
 
-// How a file differs, as a suite in Python or JavaScript sees it. Descriptions are Python's docstrings and annotations.
-// Only the suite's own compiler can show whether a TypeScript file differs in more than its types.
-enum class ScriptChange { comments, descriptions, typescript, other };
+// The largest difference between the versions, as a suite in Python or JavaScript sees it. Descriptions
+// are Python's docstrings and annotations. TypeScript's types count as comments.
+enum class ScriptChange { comments, descriptions, other };
 
 class Survey {
  public:
@@ -23,7 +23,7 @@ class Survey {
   bool replaces_trial(const Task& task) const;
   // Whether the task runs scripts whose code is equal. A brief run shows whether it reads their text, too.
   bool runs_equal_scripts(const Task& task) const;
-  // Runs the old version of the tasks that have no stored survey or trial. More than comments need the new one, too.
+  // Runs the old version of the tasks that have no stored survey or trial. Changed descriptions need the new one, too.
   void run(std::span<const Task* const> tasks, std::size_t cores, Listener& listener);
   // A listing only counts if it touched nothing that differs, because it can't tell which benchmark did.
   bool has_seen(const Task& task);
@@ -31,8 +31,7 @@ class Survey {
  private:
   Footprints &base_, &head_;
   const std::set<std::string> differing_;
-  std::set<std::string> changed_typescript_;
-  ScriptChange script_change_ = ScriptChange::comments;  // the largest one
+  ScriptChange script_change_ = ScriptChange::comments;
   std::map<const Footprint*, bool> unaffected_listings_;
   bool has_other_changes_ = false;  // A file differs that's neither a compiled source nor the code of a suite.
   bool has_changed_program_ = false, has_changed_module_ = false;
