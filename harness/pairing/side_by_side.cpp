@@ -15,7 +15,7 @@
 namespace harness {
 namespace {
 
-// A version needs about a tenth of a millisecond to fill its new core's caches.
+// That's as long as a turn of a long pair, in which filling the caches again hardly counts.
 constexpr std::chrono::milliseconds time_on_one_core(40);
 
 // Keeps a thread on one core while this object lives, unless the thread has chosen cores that don't include it.
@@ -39,8 +39,8 @@ class MoveToCore {
   bool has_moved_ = false;
 };
 
-// The threads get all their processors back at once, so that a program which counts them finds the usual number. The
-// scheduler leaves a busy thread where it is.
+// The threads get all their processors back at once, so that a program which counts them finds the usual number, except
+// in those microseconds. The scheduler leaves a busy thread where it is.
 void swap_cores(int first_process, int second_process) {
   const std::optional<RunningThread> first = only_running_thread(first_process),
                                      second = only_running_thread(second_process);
