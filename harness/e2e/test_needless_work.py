@@ -67,8 +67,10 @@ export function flush(n: number) {
     ("shop.ts", "type Count = number | bigint;\n" + DIGEST.replace("digest(n: number): string", "digest<T extends Count>(n: T)"), True),
     ("shop.ts", DIGEST.replace("n + 1", "n + 2"), False),
     ("shop.ts", DIGEST.replace("(n: number): string", "(n: any)").replace("`${n}`", "` ${n}`"), False),
+    ("shop.ts", DIGEST.replace("return n + 1", "return\ntype Count = number;\nn + 1"), False),
     ("late.ts", DIGEST.replace("n + 1", "n + 2"), False),
-], ids=["comment", "types", "function that may run late", "types and a space in a string", "module that may be loaded late"])
+], ids=["comment", "types", "function that may run late", "types and a space in a string", "type that ends a statement",
+        "module that may be loaded late"])
 def test_equal_typescript_only_runs_briefly(theirs, file, edited, is_equal):
     modules = installed_tool("vitest") / "node_modules"
     settings = f'schema = 1\n[build]\ncommands = ["cp -al {modules} . || cp -a {modules} ."]\n'

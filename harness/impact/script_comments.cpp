@@ -29,16 +29,18 @@ bool is_installed_package(const std::string& file) {
 }
 
 // Node replaces types by spaces. White space is only ignored next to those places, because elsewhere it may be in a
-// string.
+// string. A line break may end a statement, and a decorator may get the types as values.
 constexpr const char* compares_without_types = R"(
 const [old, now] = process.argv.slice(1).map((path) => {
   const text = fs.readFileSync(path, "utf8"), stripped = require("node:module").stripTypeScriptTypes(text);
-  if (text.includes("\0") || stripped.length !== text.length) process.exit(1);
+  if (/\0|(^|[\s(,{};])@/.test(text) || stripped.length !== text.length) process.exit(1);
   return {at: 0, code: stripped.replace(/\s/g, (space, at) => space === text[at] ? space : "\0")};
 });
 const lengthOf = (pattern, {code, at}) => Object.assign(pattern, {lastIndex: at}).exec(code)?.[0].length ?? 0;
 while (old.at < old.code.length || now.at < now.code.length) {
   if ([old, now].some((side) => lengthOf(/\s*\0/y, side) > 0)) {
+    const [oldBreaks, nowBreaks] = [old, now].map((side) => lengthOf(/(?<=[^;,({}])(?:[^\S\n]|\0)*\n/y, side) > 0);
+    if (oldBreaks !== nowBreaks) process.exit(1);
     for (const side of [old, now]) side.at += lengthOf(/[\s\0]*/y, side);
   } else if (old.code[old.at++] !== now.code[now.at++]) {
     process.exit(1);
